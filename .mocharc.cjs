@@ -10,7 +10,7 @@ process.env.GOGC ??= '400';
 // The safety suites mostly wait, so they start first and overlap with the rest.
 const all = [
   'test/safety/*.test.ts',
-  'checkers/porcupine-ts/test/**/*.test.ts',
+  'packages/porcupine-ts/test/**/*.test.ts',
   'test/!(safety)/**/*.test.ts',
   'test/*.test.ts',
 ];

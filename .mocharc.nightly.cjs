@@ -5,7 +5,7 @@ const { spec } = require('./.mocharc.cjs');
 module.exports = {
   ...require('./.mocharc.integration.cjs'),
   // Empty if the command line names files.
-  spec: spec.length === 0 ? [] : ['test/integration', 'checkers/porcupine-ts/test/integration'],
+  spec: spec.length === 0 ? [] : ['test/integration', 'packages/porcupine-ts/test/integration'],
   invert: false,
   'reporter-option': ['output=test-results-nightly.xml'],
 };

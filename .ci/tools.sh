@@ -42,7 +42,7 @@ install_go() {
 }
 
 install_toxiproxy() {
-  install_go toxiproxy-server github.com/Shopify/toxiproxy/v2/cmd/server@v2.12.0
+  install_go toxiproxy-server github.com/Shopify/toxiproxy/v2/cmd/server@v2.13.0
 }
 
 # Debian has no MongoDB.
@@ -52,6 +52,15 @@ install_mongodb() {
   micromamba create -q -y -p "$prefix" -c conda-forge mongodb
   mkdir -p .cache/bin
   ln -sf "$prefix/bin/mongod" .cache/bin/mongod
+}
+
+# `init` reads Compose files through it. Debian 12 has only version 1.
+install_compose() {
+  has docker-compose || docker compose version >/dev/null 2>&1 && return
+  local prefix="$PWD/.cache/compose"
+  micromamba create -q -y -p "$prefix" -c conda-forge docker-compose
+  mkdir -p .cache/bin
+  ln -sf "$prefix/bin/docker-compose" .cache/bin/docker-compose
 }
 
 # Neither Debian nor conda-forge has Kafka. The adapter looks for its jar on the PATH.
@@ -94,7 +103,7 @@ install_emulator() {
   local target=aarch64-unknown-linux-gnu
   install_debian qemu-system-arm cpio xz-utils debian-archive-keyring "${arm64_compiler[@]}"
   [ -d "$(rustc --print target-libdir --target $target)" ] || [ -d "$1" ] ||
-    micromamba create -q -y -p "$1" -c conda-forge rust "rust-std-$target>=1.82"
+    micromamba create -q -y -p "$1" -c conda-forge rust "rust-std-$target>=1.100"
 }
 
 install_tools() {
@@ -106,5 +115,6 @@ install_tools() {
   has cargo || install_debian cargo
   install_debian e2fsprogs python3 gcc gdb g++ libc6-dev faketime openssl openssh-client openssh-server "${arm64_compiler[@]}"
   install_toxiproxy
+  install_compose
   install_servers
 }

@@ -8,9 +8,10 @@
 import { parseArgs } from 'node:util';
 import type { Schedule } from '#nemesis/schedule/schedule';
 import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
+import { attemptsOf } from '#packages/core/metrics/attempts';
 import { quantileOf } from '#packages/core/metrics/quantile-bounds';
+import { Outages } from '#packages/core/metrics/waits';
 import { duration } from '#reports/kit/text';
-import { classifyOutcome } from '#src/batch/papers/outcome';
 import { type Simulated, simulate } from '#src/run/public/simulate';
 import { buildSpec, nodeNames } from '#src/run/spec/build-spec';
 import { systems } from '#src/systems/index';
@@ -76,9 +77,10 @@ async function downtime(system: string, mode: FailureMode): Promise<string> {
   const ms: number[] = [];
   for (const seed of seeds) {
     const { history } = await run(system, seed, mode);
-    const held = { fromNs: fromMs * 1e6, untilNs: (fromMs + holdMs) * 1e6, lateNs: 3e9 };
-    const { kind, outageMs } = classifyOutcome(history, [], held);
-    ms.push(kind === 'recovered' ? outageMs : Number.POSITIVE_INFINITY);
+    const held = { fromNs: fromMs * 1e6, toNs: (fromMs + holdMs) * 1e6 };
+    const outages = new Outages(attemptsOf(history), 0);
+    const hasStopped = outages.downtimeMs({ ...held, fromNs: held.toNs - 3e9 }) === 3000;
+    ms.push(hasStopped ? Number.POSITIVE_INFINITY : outages.longestMs(held));
   }
   const typical = median(ms);
   return typical === Number.POSITIVE_INFINITY ? 'stops' : duration(typical);

@@ -1,5 +1,5 @@
 /**
- * Reproduces the G2-item of docs/postgres.md without the harness, on a local scratch server whose
+ * Reproduces the G2-item of docs/sql.md without the harness, on a local scratch server whose
  * processes gdb may attach to:
  *
  *     node bench/postgres-commit-race.ts postgres://postgres@127.0.0.1:5432/postgres

@@ -1,5 +1,5 @@
 /**
- * Shows that the planted Raft and Paxos bugs do harm, and screens mutants. The benchmark
+ * Shows that the planted Raft and Paxos bugs and mutants do harm. The benchmark
  * `catalogue` hunts them. protocol-bugs/README.md describes the options. Needs Cargo and x86-64
  * Linux.
  */
@@ -12,7 +12,6 @@ import { halves, planted } from './protocol-bugs/halves.ts';
 import { harmOf, harmOfMutant } from './protocol-bugs/harm.ts';
 import { libraryOf, requireSite } from './protocol-bugs/mutants/libraries.ts';
 import { halfNames, type Mutant, readMutants, summaryOf } from './protocol-bugs/mutants/list.ts';
-import { screen } from './protocol-bugs/mutants/screen.ts';
 import { type Bug, mutatedServers, servers } from './protocol-bugs/plant.ts';
 import { harmOfSchedule } from './protocol-bugs/schedules.ts';
 
@@ -21,11 +20,8 @@ const { values } = parseArgs({
     half: { type: 'string', default: 'tuning' },
     server: { type: 'string' },
     mutants: { type: 'boolean' },
-    screen: { type: 'string' },
-    candidates: { type: 'string', default: '1000' },
     only: { type: 'string' },
     controls: { type: 'boolean' },
-    against: { type: 'string' },
     harm: { type: 'string' },
     cache: { type: 'string', default: defaultCache },
   },
@@ -34,7 +30,7 @@ const { values } = parseArgs({
 /** A control has no name. */
 type Subject = Pick<Bug, 'server'> & Partial<Bug> & { readonly mutant?: Mutant };
 
-const usesMutants = values.mutants || values.screen !== undefined;
+const usesMutants = values.mutants === true;
 const chosen: readonly Bug['server'][] = usesMutants
   ? selected(values.server ?? mutatedServers.join(), mutatedServers)
   : selected(values.server ?? 'raft,paxos', servers);
@@ -77,13 +73,7 @@ async function showHarm(subject: Subject, runs: number): Promise<ReturnType<type
     : harmOf(join(folder, 'server'), server === 'paxos' ? server : 'raft', name, runs);
 }
 
-if (values.screen !== undefined) {
-  if (values.against === undefined) throw new RangeError('--screen needs --against, with 0.6.0');
-  const limits = { schedules: count(values.screen), candidates: count(values.candidates) };
-  for (const library of new Set(chosen.map(libraryOf))) {
-    await screen(library, { ...limits, cache, release: resolve(values.against) });
-  }
-} else if (values.harm !== undefined) {
+if (values.harm !== undefined) {
   for (const subject of subjects) {
     const { isExpected, text } = await showHarm(subject, count(values.harm));
     print(subject, text);

@@ -1,7 +1,7 @@
 /**
  * Where the CPU time of simulated native programs goes, in this checkout and in another.
  *
- *     npm run bench -- sim-cost [--against CHECKOUT] [--subjects raft-rs,hashicorp,python,java,etcd,postgres] [--seed 8000] [--cache DIR]
+ *     npm run bench -- sim-cost [--against CHECKOUT] [--subjects tinyraft,etcd-raft,tokio,raft-rs,hashicorp,python,java,etcd,postgres] [--tests N] [--seed 8000] [--cache DIR]
  *
  * Both checkouts take turns at the tests that a hunt of the other one generates, each in one
  * worker. The first test loads the code, and is not measured. It needs `perf` with the right to
@@ -26,6 +26,7 @@ const { values } = parseArgs({
   options: {
     against: { type: 'string' },
     subjects: { type: 'string', default: Object.keys(subjects).join() },
+    tests: { type: 'string' },
     seed: { type: 'string', default: '8000' },
     cache: { type: 'string', default: '.cache/sim-cost' },
   },
@@ -42,7 +43,7 @@ async function testsOf(subject: Subject): Promise<readonly TestSpec[]> {
   const prepared = subject.prepare(cache, root);
   const system = await systemNamed(prepared.system);
   const hunted = { workload: 'register', ...prepared, system, nodes: 3, isNative: true };
-  return Array.from({ length: 1 + subject.tests }, (_, i) =>
+  return Array.from({ length: 1 + Number(values.tests ?? subject.tests) }, (_, i) =>
     drawTest(hunted, Number(values.seed) + i),
   );
 }
@@ -80,28 +81,31 @@ async function measure(name: string, subject: Subject) {
     const cells = [
       sum('virtualSeconds').toFixed(0),
       String(sum('operations')),
-      (sum('roundTrips') / sum('virtualSeconds')).toFixed(0),
+      String(sum('messages')),
+      (sum('roundTrips') / sum('messages')).toFixed(1),
       ...parts.map((part) => cpu[part].toFixed(1)),
       `${((100 * cpu.program) / total).toFixed(0)} %`,
+      ((1e6 * total) / sum('messages')).toFixed(0),
     ];
-    return { cells, overhead: total - cpu.program };
+    return { cells, rate: sum('messages') / total };
   });
 }
 
-const rows = [['', 'virtual s', 'operations', 'round trips/s', ...parts, 'share', 'overhead']];
+const counted = ['virtual s', 'operations', 'messages', 'round trips each'];
+const rows = [['', ...counted, ...parts, 'share', 'µs each', 'speedup']];
 const ratios: number[] = [];
 for (const name of values.subjects.split(',')) {
   const subject = subjects[name];
   if (!subject) throw new Error(`no subject ${name}; allowed: ${Object.keys(subjects).join(', ')}`);
   const [ours, theirs] = await measure(name, subject);
-  const ratio = ours && theirs && ours.overhead / theirs.overhead;
+  const ratio = ours && theirs && ours.rate / theirs.rate;
   if (ours) rows.push([name, ...ours.cells, ratio?.toFixed(2) ?? '']);
   if (theirs) rows.push(['  the other', ...theirs.cells, '']);
   if (ratio) ratios.push(ratio);
 }
 console.log(aligned(rows).join('\n'));
 console.log(
-  "Parts are in CPU seconds. The share is the program's, and the overhead is all the rest.",
+  "Parts are in CPU seconds. The share is the program's, and a message's cost is that of all parts.",
 );
 const mean = ratios.reduce((product, one) => product * one, 1) ** (1 / ratios.length);
-if (other) console.log(`The overhead is ${mean.toFixed(2)} of the other's, in the geometric mean.`);
+if (other) console.log(`The speedup is ${mean.toFixed(2)}, in the geometric mean.`);

@@ -21,7 +21,7 @@ function fail(error) {
   process.exit(harnessFailure);
 }
 
-if (Number(process.versions.node.split('.')[0]) >= 24) {
+if (Number(process.versions.node.split('.')[0]) >= 26) {
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
   // All nodes of all clusters share a compile cache, which cuts start-up time by two thirds. The
@@ -54,7 +54,7 @@ if (Number(process.versions.node.split('.')[0]) >= 24) {
   });
 } else {
   console.error(
-    `dissent needs Node 24 or newer, and this is ${process.version}: \`npm install node@24\` brings one into your folder.`,
+    `dissent needs Node 26 or newer, and this is ${process.version}: \`npm install node@26\` brings one into your folder.`,
   );
   process.exitCode = harnessFailure;
 }

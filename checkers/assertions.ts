@@ -15,8 +15,8 @@ import { type AssertionClaim, assertionPoint } from '#packages/core/assertion-po
 import { excuse, excused } from '#packages/core/excuse';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-// A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import { missed, type Observation, observed } from '#packages/core/observation';
+import { asLine, stableText } from '#packages/core/stable-text';
 import type { Anomaly, CheckResult, ShippedChecker } from './checker.ts';
 
 export interface Assertion {
@@ -179,15 +179,31 @@ export function assertionMessageOf({ explanation }: Anomaly): string | undefined
   return end < 0 ? undefined : explanation.slice(1, end);
 }
 
-function anomalyOf({ assertion, node, atMs }: PassedAssertion): Anomaly {
+/**
+ * Returns the message with `N` for its values, and the source line that identifies it: a value need
+ * not be a number, so the messages of one line may differ in any word. Returns undefined if that
+ * adds nothing to the message.
+ */
+function patternOf({ message, location }: Assertion): string | undefined {
+  const stable = stableText(message);
+  const pattern = stable !== asLine(message) && /\bN\b/.test(stable) ? stable : undefined;
+  const { file, begin_line: line } = location ?? {};
+  if (!file || !line) return pattern;
+  return asLine(`${pattern ?? message} (${file.split(/[\\/]/).at(-1)}:${line})`);
+}
+
+/** The message of a declared assertion is constant, so a number in it is part of its name. */
+function anomalyOf({ assertion, node, atMs }: PassedAssertion, isDeclared: boolean): Anomaly {
   const { message, location, details, assert_type: type } = assertion;
   const when = atMs === undefined ? '' : ` at ${(atMs / 1000).toFixed(1)} s`;
   const place =
     location?.file === undefined ? '' : `, in ${location.file}:${location.begin_line ?? '?'}`;
   const more = details === undefined || details === null ? '' : `: ${JSON.stringify(details)}`;
-  const what = type === 'always' ? 'not true' : 'reached, and must never be';
+  const what = type === 'always' ? 'not true' : 'declared unreachable, but was reached';
+  const signature = isDeclared ? undefined : patternOf(assertion);
   return {
     name: 'assertion',
+    ...(signature !== undefined && { signature }),
     explanation: `"${message}${afterMessage}${what} on ${node}${when}${place}${more}`,
     operations: [],
     ...(atMs === undefined ? {} : { atMs }),
@@ -199,6 +215,7 @@ class AssertionTally {
   readonly #declared: Assertion;
   #reached: PassedAssertion | undefined;
   broken: PassedAssertion | undefined;
+  isDeclared = false;
 
   constructor({ assertion }: PassedAssertion) {
     this.#declared = assertion;
@@ -206,6 +223,7 @@ class AssertionTally {
 
   take(passed: PassedAssertion): void {
     const { assertion } = passed;
+    this.isDeclared ||= !assertion.hit;
     if (isBroken(assertion) && isEarlier(passed, this.broken)) this.broken = passed;
     if (isReached(assertion) && isEarlier(passed, this.#reached)) this.#reached = passed;
   }
@@ -269,7 +287,9 @@ export function judgeAssertions(
   const notReached = judged
     .filter(({ isMissing }) => isMissing)
     .map(({ outcome: { message } }) => message);
-  const anomalies = judged.flatMap(({ broken }) => (broken ? [anomalyOf(broken)] : []));
+  const anomalies = judged.flatMap(({ broken, isDeclared }) =>
+    broken ? [anomalyOf(broken, isDeclared)] : [],
+  );
   const details = {
     assertions: all.size,
     notReached,
@@ -287,6 +307,18 @@ export const assertionOutcomes = (
   checkers: Readonly<Record<string, CheckResult>>,
 ): readonly AssertionOutcome[] =>
   (checkers['assertions']?.['outcomes'] as readonly AssertionOutcome[] | undefined) ?? [];
+
+/** Where and when the assertion failed that an anomaly of this result reports, if that is known. */
+export function failedAssertion(
+  result: CheckResult,
+  anomaly: Anomaly,
+): { readonly node: string; readonly timeMs: number } | undefined {
+  const { node, atMs } =
+    assertionOutcomes({ assertions: result }).find(
+      (one) => one.outcome === 'failed' && one.message === assertionMessageOf(anomaly),
+    ) ?? {};
+  return node === undefined || atMs === undefined ? undefined : { node, timeMs: atMs };
+}
 
 /** For each assertion that must be reached in some run: 1 if this run reached it, otherwise 0. */
 export function assertionsReached(

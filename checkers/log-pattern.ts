@@ -1,6 +1,5 @@
 /** Searches node logs for fatal errors, such as panics and failed assertions. */
 
-// A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { BadInput } from '#packages/core/errors';

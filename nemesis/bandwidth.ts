@@ -7,8 +7,14 @@ import type { ShippedFault } from './fault.ts';
 const schema = z.strictObject({
   kind: z.literal('bandwidth'),
   direction,
-  /** Per link, shared by its connections. Proxies round it to whole kilobytes. */
-  bytesPerSecond: z.number().min(1_000).max(1e9).default(10_000),
+  bytesPerSecond: z
+    .number()
+    .min(1_000)
+    .max(1e9)
+    .default(10_000)
+    .describe(
+      "The limit of each link, which its connections share. With Shopify's Toxiproxy, it is that of each connection. Proxies round it to whole kilobytes.",
+    ),
 });
 type Bandwidth = z.infer<typeof schema>;
 

@@ -13,10 +13,14 @@ import { does } from './words.ts';
 import { type Node, Unavailable, type World } from './world/world.ts';
 
 const schema = z.strictObject({
-  // Not a literal, which `test/released` would take for a field that older schedules lack.
-  kind: z.enum(['byzantine']),
-  /** The behaviours, by the system's names: `silence,replays`. If omitted, a random subset. */
-  lies: z.string().min(1).optional(),
+  kind: z.literal('byzantine'),
+  lies: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      'The behaviours, such as `silence,replays`; see docs/algorithms.md#byzantine-behaviour. If omitted, a random subset.',
+    ),
 });
 type Byzantine = z.infer<typeof schema>;
 

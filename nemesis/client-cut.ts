@@ -11,8 +11,10 @@ const styles: readonly CutStyle[] = ['hold', 'drop', 'refuse'];
 
 const schema = z.strictObject({
   kind: z.literal('client-cut'),
-  /** Applies to both requests and responses. */
-  style: z.enum(['hold', 'drop', 'refuse']).default('drop'),
+  style: z
+    .enum(['hold', 'drop', 'refuse'])
+    .default('drop')
+    .describe('As for a partition. It applies to both requests and responses.'),
 });
 
 export const clientCut: ShippedFault<z.infer<typeof schema>> = {

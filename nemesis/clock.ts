@@ -12,17 +12,32 @@ const modes = ['jump', 'drift', 'strobe'] as const;
 
 const schema = z.strictObject({
   kind: z.literal('clock'),
-  /**
-   * `jump`: once, by `offsetMs`. `drift`: runs at `rate` until healed. `strobe`: jumps forward and
-   * back once per `periodMs`.
-   */
-  mode: z.enum(modes).default('jump'),
-  /** For `jump` and `strobe`. A negative offset moves the clock back. */
-  offsetMs: z.number().min(-3_600_000).max(3_600_000).optional(),
-  /** For `drift`: seconds of the node's clock per true second. */
-  rate: z.number().min(0.01).max(100).optional(),
-  /** For `strobe`, in ms. */
-  periodMs: z.number().min(1).max(60_000).optional(),
+  mode: z
+    .enum(modes)
+    .default('jump')
+    .describe(
+      '`jump`: once, by `offsetMs`. `drift`: runs at `rate` until healed. `strobe`: jumps forward and back once per `periodMs`.',
+    ),
+  offsetMs: z
+    .number()
+    .min(-3_600_000)
+    .max(3_600_000)
+    .optional()
+    .describe(
+      'For `jump` and `strobe`: the size of the jump. A negative offset moves the clock back. Default: 500.',
+    ),
+  rate: z
+    .number()
+    .min(0.01)
+    .max(100)
+    .optional()
+    .describe("For `drift`: seconds of the node's clock per true second. Default: 2."),
+  periodMs: z
+    .number()
+    .min(1)
+    .max(60_000)
+    .optional()
+    .describe('For `strobe`: the time from one jump forward to the next, in ms. Default: 100.'),
 });
 type Clock = z.infer<typeof schema>;
 

@@ -10,20 +10,33 @@ import { type DiskDamage, type Node, Unavailable } from './world/world.ts';
 
 const schema = z.strictObject({
   kind: z.literal('damage'),
-  /**
-   * Generated schedules use only the first two, because no algorithm tolerates the silent loss of
-   * durable state.
-   */
-  mode: z.enum(['bit-rot', 'misdirected', 'truncated', 'wiped']).default('bit-rot'),
-  /** For `bit-rot`. */
-  sectors: z.number().int().min(1).max(1000).optional(),
-  /** For `truncated`: bytes cut off the end. */
-  bytes: z.number().int().min(1).optional(),
-  /**
-   * For external programs: a glob pattern for the files to choose from, such as `*.wal` or
-   * `journal/*`. If omitted, all files.
-   */
-  files: z.string().min(1).max(1000).optional(),
+  mode: z
+    .enum(['bit-rot', 'misdirected', 'truncated', 'wiped'])
+    .default('bit-rot')
+    .describe(
+      'What happens to the file; see docs/disks.md#corruption. Generated schedules use only the first two, because no algorithm tolerates the silent loss of durable state.',
+    ),
+  sectors: z
+    .number()
+    .int()
+    .min(1)
+    .max(1000)
+    .optional()
+    .describe('For `bit-rot`: the number of corrupted sectors. Default: 1.'),
+  bytes: z
+    .number()
+    .int()
+    .min(1)
+    .optional()
+    .describe('For `truncated`: the bytes that are cut off the end. Default: 4096.'),
+  files: z
+    .string()
+    .min(1)
+    .max(1000)
+    .optional()
+    .describe(
+      'For external programs: a glob pattern for the files to choose from, such as `*.wal` or `journal/*`. If omitted, all files.',
+    ),
 });
 type Damage = z.infer<typeof schema>;
 

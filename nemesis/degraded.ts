@@ -7,8 +7,10 @@ import { watchLinks } from './observe/network.ts';
 import { type Direction, directions } from './partition-links.ts';
 import type { LinkQuality, Node } from './world/world.ts';
 
-/** Relative to the targets: `in` is what they receive, `out` what they send. */
-export const direction = z.enum(directions).default('both');
+export const direction = z
+  .enum(directions)
+  .default('both')
+  .describe('Relative to the targets: `in` is what they receive, `out` what they send.');
 
 interface Aimed {
   readonly direction: Direction;

@@ -10,16 +10,28 @@ import type { DiskEffects, Node } from './world/world.ts';
 
 const schema = z.strictObject({
   kind: z.literal('disk'),
-  /** `error`: writes and syncs fail with `code`. `slow`: every sync takes `fsyncMs`. */
-  mode: z.enum(['error', 'slow']).default('error'),
-  /** For `error`. */
-  code: z.enum(['EIO', 'ENOSPC']).optional(),
-  /** For `error`: fail only the next call. By default, every call fails until the heal. */
-  once: z.boolean().optional(),
-  /** For `error`: writes reach the page cache, and only syncs fail. */
-  only: z.literal('fsync').optional(),
-  /** For `slow`, in ms. */
-  fsyncMs: z.number().min(1).max(60_000).optional(),
+  mode: z
+    .enum(['error', 'slow'])
+    .default('error')
+    .describe('`error`: writes and syncs fail with `code`. `slow`: every sync takes `fsyncMs`.'),
+  code: z
+    .enum(['EIO', 'ENOSPC'])
+    .optional()
+    .describe('For `error`: the error code; see docs/disks.md#errors. Default: `EIO`.'),
+  once: z
+    .boolean()
+    .optional()
+    .describe('For `error`: fail only the next call. By default, every call fails until the heal.'),
+  only: z
+    .literal('fsync')
+    .optional()
+    .describe('For `error`: writes reach the page cache, and only syncs fail.'),
+  fsyncMs: z
+    .number()
+    .min(1)
+    .max(60_000)
+    .optional()
+    .describe('For `slow`: the duration of each sync, in ms. Default: 200.'),
 });
 type Disk = z.infer<typeof schema>;
 

@@ -14,11 +14,14 @@ const styles: readonly CutStyle[] = ['hold', 'drop', 'refuse'];
 const schema = z.strictObject({
   kind: z.literal('flapping'),
   direction,
-  style: z.enum(['hold', 'drop', 'refuse']).default('refuse'),
-  /** How long the links are down, in ms. */
-  downMs: z.number().min(10).max(60_000).default(300),
-  /** How long they are up, in ms. */
-  upMs: z.number().min(10).max(60_000).default(300),
+  style: z.enum(['hold', 'drop', 'refuse']).default('refuse').describe('As for a partition.'),
+  downMs: z
+    .number()
+    .min(10)
+    .max(60_000)
+    .default(300)
+    .describe('How long the links are down, in ms.'),
+  upMs: z.number().min(10).max(60_000).default(300).describe('How long the links are up, in ms.'),
 });
 type Flapping = z.infer<typeof schema>;
 

@@ -19,24 +19,34 @@ const defaults = { pattern: 'once', downMs: 200, upMs: 400 } as const;
 
 const schema = z.strictObject({
   kind: z.literal('kill'),
-  /**
-   * `once` (default): kills all targets, which stay down until the heal. `rolling`: kills one
-   * target at a time, restarting each before the next. `loop`: kills and restarts all targets
-   * repeatedly.
-   */
-  pattern: z.enum(patterns).optional(),
-  /** For `rolling` and `loop`: how long a node stays down, in ms. Default: 200. */
-  downMs: z.number().min(0).max(60_000).optional(),
-  /**
-   * For `rolling` and `loop`: the time from a restarted node's readiness to the next kill, in ms.
-   * Default: 400.
-   */
-  upMs: z.number().min(0).max(60_000).optional(),
-  /**
-   * Sends SIGTERM first, and SIGKILL only if the node still runs after this many ms. `for` and
-   * `downMs` count from its exit.
-   */
-  graceMs: z.number().positive().max(60_000).optional(),
+  pattern: z
+    .enum(patterns)
+    .optional()
+    .describe(
+      '`once` (default): kills all targets, which stay down until the heal. `rolling`: kills one target at a time, restarting each before the next. `loop`: kills and restarts all targets repeatedly.',
+    ),
+  downMs: z
+    .number()
+    .min(0)
+    .max(60_000)
+    .optional()
+    .describe('For `rolling` and `loop`: how long a node stays down, in ms. Default: 200.'),
+  upMs: z
+    .number()
+    .min(0)
+    .max(60_000)
+    .optional()
+    .describe(
+      "For `rolling` and `loop`: the time from a restarted node's readiness to the next kill, in ms. Default: 400.",
+    ),
+  graceMs: z
+    .number()
+    .positive()
+    .max(60_000)
+    .optional()
+    .describe(
+      'Sends SIGTERM first, and SIGKILL only if the node still runs after this many ms. `for` and `downMs` count from its exit. See docs/fault-support.md#graceful-shutdown.',
+    ),
 });
 type Kill = z.infer<typeof schema>;
 

@@ -15,10 +15,15 @@ const schema = z
   .strictObject({
     kind: z.literal('loss'),
     direction,
-    /** The probability that a message is lost: above 0 and, without `type`, below 1. */
-    loss: z.number().gt(0).max(1).default(0.2),
-    /** Only messages of this type are lost, and they are not retransmitted. */
-    type: messageType,
+    loss: z
+      .number()
+      .gt(0)
+      .max(1)
+      .default(0.2)
+      .describe('The probability that a message is lost: above 0 and, without `type`, below 1.'),
+    type: messageType.describe(
+      'Only messages of this type are lost, and they are not retransmitted.',
+    ),
   })
   .refine(({ loss, type }) => loss !== 1 || type !== undefined, {
     path: ['loss'],

@@ -13,15 +13,22 @@ import { does } from './words.ts';
 import { type Maintenance, type Node, Unavailable, Unconfirmed } from './world/world.ts';
 
 const schema = z.strictObject({
-  // Not a literal, which `test/released` would take for a field that older schedules lack.
-  kind: z.enum(['maintenance']),
-  /** One of the adapter's operations. Default: a random one that the targets can perform. */
-  operation: z.string().min(1).optional(),
-  /**
-   * Repeats it until the heal, with this pause in ms. With a short pause, a crash of the node most
-   * likely interrupts it.
-   */
-  everyMs: z.number().min(1).max(60_000).optional(),
+  kind: z.literal('maintenance'),
+  operation: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "One of the system's operations; see docs/fault-support.md#maintenance. Default: a random one that the targets can perform.",
+    ),
+  everyMs: z
+    .number()
+    .min(1)
+    .max(60_000)
+    .optional()
+    .describe(
+      'Repeats it until the heal, with this pause in ms. With a short pause, a crash of the node most likely interrupts it.',
+    ),
 });
 type Parameters = z.infer<typeof schema>;
 

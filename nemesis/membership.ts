@@ -25,36 +25,57 @@ import {
 const schema = z
   .strictObject({
     kind: z.literal('membership'),
-    /**
-     * `replace`: replaces each target with a new node, one at a time. `add`: adds a new node.
-     * `remove`: removes the targets. `demote`: makes them learners. `restore`: makes the last node
-     * that was demoted or removed a voter again. `erase`: removes the targets unless they have
-     * left, and gives them an empty disk, as if new machines had their names. `restore` then adds
-     * them.
-     */
-    change: z.enum(['add', 'remove', 'replace', 'demote', 'restore', 'erase']).default('replace'),
-    /** Isolates the targets first, until the heal, so that the change happens without them. */
-    cutOff: z.boolean().optional(),
-    /**
-     * The leader is killed as soon as it has appended the change, if possible before it is
-     * committed.
-     */
-    crash: z.boolean().optional(),
-    /**
-     * During the change, the leader is asked to transfer leadership to the node that joins, or else
-     * to one that leaves.
-     */
-    transfer: z.boolean().optional(),
-    /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
-    overlap: z.boolean().optional(),
-    /** `remove` and `demote` do not repeat a request that failed. Only with an adapter. */
-    once: z.boolean().optional(),
-    /** Is skipped unless the members come to report the same voters. Only with an adapter. */
-    ifAgreed: z.boolean().optional(),
-    /** `remove` stops its targets for good, once the cluster has confirmed their removal. */
-    decommission: z.boolean().optional(),
-    /** `remove`, `demote` and `erase` are skipped if they would leave fewer members. */
-    minMembers: z.int().min(1).optional(),
+    change: z
+      .enum(['add', 'remove', 'replace', 'demote', 'restore', 'erase'])
+      .default('replace')
+      .describe(
+        '`replace`: replaces each target with a new node, one at a time. `add`: adds a new node. `remove`: removes the targets. `demote`: makes them learners. `restore`: makes the last node that was demoted or removed a voter again. `erase`: removes the targets unless they have left, stops them and deletes their data, so that `restore` adds them as new machines. The last three need an adapter, and `erase` does not work in the step loop.',
+      ),
+    cutOff: z
+      .boolean()
+      .optional()
+      .describe(
+        'Isolates the targets first, until the heal, so that the change happens without them.',
+      ),
+    crash: z
+      .boolean()
+      .optional()
+      .describe(
+        'The leader is killed as soon as it has appended the change, if possible before it is committed.',
+      ),
+    transfer: z
+      .boolean()
+      .optional()
+      .describe(
+        'During the change, the leader is asked to transfer leadership to the node that joins, or else to one that leaves.',
+      ),
+    overlap: z
+      .boolean()
+      .optional()
+      .describe(
+        'Does not wait for earlier membership changes and transfers. Only with an adapter.',
+      ),
+    once: z
+      .boolean()
+      .optional()
+      .describe('`remove` and `demote` do not repeat a request that failed. Only with an adapter.'),
+    ifAgreed: z
+      .boolean()
+      .optional()
+      .describe(
+        'Waits until the members report the same voters, and otherwise skips the change. Only with an adapter.',
+      ),
+    decommission: z
+      .boolean()
+      .optional()
+      .describe(
+        '`remove` stops its targets for good, once the cluster has confirmed their removal; with an adapter, once every remaining member has.',
+      ),
+    minMembers: z
+      .int()
+      .min(1)
+      .optional()
+      .describe('`remove`, `demote` and `erase` are skipped if they would leave fewer members.'),
   })
   .refine(({ change, decommission }) => !decommission || change === 'remove', {
     path: ['decommission'],

@@ -18,34 +18,39 @@ const nodeName = z.string().regex(/^n(0|[1-9]\d*)$/, 'a name of a node, such as 
 const schema = z
   .strictObject({
     kind: z.literal('partition'),
-    /**
-     * `isolate`: the targets as a group against the rest. `each`: every target alone. `halves`: a
-     * random split with the targets on the smaller side. `random-halves`: a random split that
-     * ignores the targets. `bridge`: two sides that only one target connects. `majorities-ring`:
-     * each node reaches a different majority. `graph`: the pairs in `cuts`, ignoring the targets.
-     */
-    shape: z.enum(shapes).default('isolate'),
-    /**
-     * Relative to the targets: `in` cuts what they receive, `out` what they send. For a pair in
-     * `cuts`, relative to its first node.
-     */
-    direction: z.enum(directions).default('both'),
-    style: z.enum(['hold', 'drop', 'refuse']).default('hold'),
-    /**
-     * Holds only the connections that are `established` when the fault starts, or a random `one` of
-     * them. Other and newer connections pass. For simulated programs.
-     */
-    connections: z.enum(['one', 'established']).optional(),
-    /** Holds or drops only the messages of this type. */
-    type: messageType,
-    /** Demoted nodes, and removed ones that can return, are on the side of the targets. */
-    withFormerVoters: z.boolean().optional(),
-    /** For `graph`: pairs of nodes whose links are cut. */
+    shape: z
+      .enum(shapes)
+      .default('isolate')
+      .describe('How the nodes are divided; see docs/faults.md#partitions.'),
+    direction: z
+      .enum(directions)
+      .default('both')
+      .describe(
+        'Relative to the targets: `in` cuts what they receive, `out` what they send. For a pair in `cuts`, relative to its first node.',
+      ),
+    style: z
+      .enum(['hold', 'drop', 'refuse'])
+      .default('hold')
+      .describe('What happens to the traffic; see docs/faults.md#partitions.'),
+    connections: z
+      .enum(['one', 'established'])
+      .optional()
+      .describe(
+        'Holds only the connections that are `established` when the fault starts, or a random `one` of them; see docs/faults.md#held-connections.',
+      ),
+    type: messageType.describe(
+      'Holds or drops only the messages of this type; see docs/faults.md#one-type-of-message.',
+    ),
+    withFormerVoters: z
+      .boolean()
+      .optional()
+      .describe('Demoted nodes, and removed ones that can return, are on the side of the targets.'),
     cuts: z
       .array(z.tuple([nodeName, nodeName]))
       .min(1)
       .max(600)
-      .optional(),
+      .optional()
+      .describe('For `graph`: the pairs of nodes whose links are cut, such as `[["n1", "n2"]]`.'),
   })
   .refine(({ shape, cuts }) => (shape === 'graph') === (cuts !== undefined), {
     path: ['cuts'],

@@ -9,14 +9,18 @@ import { does } from './words.ts';
 
 const schema = z.strictObject({
   kind: z.literal('power-loss'),
-  /** `lost`: no unsynced write survives. `torn`: some sectors of unsynced writes survive. */
-  unsynced: z.enum(['lost', 'torn']).default('lost'),
-  /**
-   * For external programs: how far back the loss reaches. `workload` (default): writes from cluster
-   * formation are durable, as on a cluster that has run for a minute. `start` applies to every
-   * power loss of the run.
-   */
-  since: z.enum(['workload', 'start']).optional(),
+  unsynced: z
+    .enum(['lost', 'torn'])
+    .default('lost')
+    .describe(
+      '`lost`: no unsynced write survives. `torn`: some sectors of unsynced writes survive. See docs/disks.md.',
+    ),
+  since: z
+    .enum(['workload', 'start'])
+    .optional()
+    .describe(
+      'For external programs: how far back the loss reaches. `workload` (default): writes from cluster formation are durable, as on a cluster that has run for a minute. `start` applies to every power loss of the run.',
+    ),
 });
 type PowerLoss = z.infer<typeof schema>;
 

@@ -10,8 +10,12 @@ import { watchLinks } from './observe/network.ts';
 const schema = z.strictObject({
   kind: z.literal('reset'),
   direction,
-  /** The interval between resets, in ms. */
-  everyMs: z.number().min(50).max(60_000).default(500),
+  everyMs: z
+    .number()
+    .min(50)
+    .max(60_000)
+    .default(500)
+    .describe('The interval between resets, in ms.'),
 });
 type Reset = z.infer<typeof schema>;
 

@@ -10,8 +10,13 @@ import type { ShippedFault } from './fault.ts';
 const schema = z.strictObject({
   kind: z.literal('slicer'),
   direction,
-  /** The size of a chunk. */
-  sliceBytes: z.number().int().min(1).max(65_536).default(64),
+  sliceBytes: z
+    .number()
+    .int()
+    .min(1)
+    .max(65_536)
+    .default(64)
+    .describe('The size of a chunk. The fault does not apply to simulated built-in algorithms.'),
 });
 type Slicer = z.infer<typeof schema>;
 

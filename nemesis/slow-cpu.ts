@@ -12,10 +12,18 @@ import { does, percent } from './words.ts';
 
 const schema = z.strictObject({
   kind: z.literal('slow-cpu'),
-  /** The fraction of the time in which a node runs. */
-  share: z.number().min(0.01).max(0.95).default(0.3),
-  /** The length of one pause and one run together, in ms. */
-  periodMs: z.number().min(20).max(10_000).default(150),
+  share: z
+    .number()
+    .min(0.01)
+    .max(0.95)
+    .default(0.3)
+    .describe('The fraction of the time in which a node runs.'),
+  periodMs: z
+    .number()
+    .min(20)
+    .max(10_000)
+    .default(150)
+    .describe('The length of one pause and one run together, in ms.'),
 });
 type SlowCpu = z.infer<typeof schema>;
 

@@ -8,10 +8,18 @@ import { messagesOf } from './words.ts';
 const schema = z.strictObject({
   kind: z.literal('slow-link'),
   direction,
-  /** Added to every message, in ms. */
-  latencyMs: z.number().min(0).max(60_000).default(80),
-  /** The maximum of a uniformly distributed extra delay, in ms. */
-  jitterMs: z.number().min(0).max(60_000).default(40),
+  latencyMs: z
+    .number()
+    .min(0)
+    .max(60_000)
+    .default(80)
+    .describe('The delay that is added to every message, in ms.'),
+  jitterMs: z
+    .number()
+    .min(0)
+    .max(60_000)
+    .default(40)
+    .describe('The maximum of a uniformly distributed extra delay, in ms.'),
 });
 type SlowLink = z.infer<typeof schema>;
 

@@ -9,14 +9,23 @@ import { confirmed } from './observe/requests.ts';
 import { type Node, type RequestOptions, Unavailable, Unconfirmed } from './world/world.ts';
 
 const schema = z.strictObject({
-  // Not a literal, which `test/released` would take for a field that older schedules lack.
-  kind: z.enum(['transfer']),
-  /** The interval between transfers, in ms. If omitted, there is one transfer. */
-  everyMs: z.number().min(50).max(60_000).optional(),
-  /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
-  overlap: z.boolean().optional(),
-  /** Does not repeat a request that failed. Only with an adapter. */
-  once: z.boolean().optional(),
+  kind: z.literal('transfer'),
+  everyMs: z
+    .number()
+    .min(50)
+    .max(60_000)
+    .optional()
+    .describe(
+      'The interval between transfers, in ms. If omitted, there is one transfer. The successor is the target, if that is a follower.',
+    ),
+  overlap: z
+    .boolean()
+    .optional()
+    .describe('Does not wait for earlier membership changes and transfers. Only with an adapter.'),
+  once: z
+    .boolean()
+    .optional()
+    .describe('Does not repeat a request that failed. Only with an adapter.'),
 });
 type Transfer = z.infer<typeof schema>;
 

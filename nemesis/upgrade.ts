@@ -14,15 +14,21 @@ import { isOrAre } from './words.ts';
 import type { Node } from './world/world.ts';
 
 const schema = z.strictObject({
-  // Not a literal, which `test/released` would take for a field that older schedules lack.
-  kind: z.enum(['upgrade']),
-  /**
-   * The new system options. By default the system chooses them, and a node that was already
-   * upgraded returns to its original ones.
-   */
-  options: z.record(z.string(), z.unknown()).optional(),
-  /** The time from a restarted node's readiness to the next restart, in ms. Default: 300. */
-  upMs: z.number().min(0).max(60_000).optional(),
+  kind: z.literal('upgrade'),
+  options: z
+    .record(z.string(), z.unknown())
+    .optional()
+    .describe(
+      'The new system options, such as `{"preVote": false}`. By default the system chooses them, and a node that was already upgraded returns to its original ones. See docs/faults.md#upgrades.',
+    ),
+  upMs: z
+    .number()
+    .min(0)
+    .max(60_000)
+    .optional()
+    .describe(
+      "The time from a restarted node's readiness to the next restart, in ms. Default: 300.",
+    ),
 });
 type Upgrade = z.infer<typeof schema>;
 

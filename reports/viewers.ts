@@ -21,10 +21,11 @@ export const viewers = {
   history: entryIn('run', 'history.ts', 'run.css'),
   comparison: entryIn('compare'),
   curves: entryIn('curves'),
+  scorecard: entryIn('scorecard'),
   store: entryIn('store'),
   scenario: entryIn('scenario'),
-  // The playground bundles the built-in algorithms, so its sources are beside them.
-  playground: entryIn('../src/builtin/playground'),
+  // The playground bundles the built-in algorithms, so its sources are in a higher layer.
+  playground: entryIn('../study/playground'),
 } as const;
 
 export type ViewerName = keyof typeof viewers;

@@ -17,6 +17,8 @@ export {
   compareAcross,
   compareCapacity,
   failover,
+  type ScorecardInput,
+  scorecard,
   sweep,
 } from './batch/public/measure.ts';
 export type { SweepInput } from './batch/sweep/sweep.ts';

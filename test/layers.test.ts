@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { dirname, join, normalize, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -32,11 +32,20 @@ const layer4 = [
 ];
 
 /** Each of these may import the ones before it. */
-const top = ['src/builtin/scenario', 'src/run', 'src/check', 'src/batch', 'src/store', 'src/cli'];
+const top = [
+  'study/scenario',
+  'study/playground',
+  'src/run',
+  'src/check',
+  'src/batch',
+  'study/papers',
+  'src/store',
+  'src/cli',
+];
 
 /** What each module may import besides itself. */
 const mayImport = new Map([
-  ['checkers/porcupine-ts', []],
+  ['packages/porcupine-ts', []],
   ['packages/seeded-random', []],
   ['packages/struct-layout', []],
   ['packages/process-clock', ['packages/struct-layout']],
@@ -53,6 +62,7 @@ const mayImport = new Map([
   ['src/sim/runtime', [...layer1, 'src/sim', 'sdk']],
   ['src/system-kind', [...environments, 'src/sim/runtime']],
   ['src/builtin/consensus', layer0],
+  ['study/algorithms', [...layer0, 'src/builtin/consensus']],
   ['src/builtin/node', [...layer0, 'src/builtin/consensus']],
   ['src/builtin', [...layer2, ...algorithms]],
   ['src/adapter', programs],
@@ -62,10 +72,13 @@ const mayImport = new Map([
   ...top.map((name, i): [string, string[]] => [name, [...layer4, ...top.slice(0, i)]]),
 ]);
 
+/** These list every algorithm and its events, and so also import those of `study`. */
+const registries = ['src/builtin/consensus/all.ts', 'src/builtin/consensus/trace.ts'];
+
 function moduleOf(file: string) {
   const parts = file.split('/');
   const folders = [3, 2].map((depth) => parts.slice(0, depth).join('/'));
-  const isNested = parts[0] === 'src' || parts[0] === 'packages';
+  const isNested = ['src', 'packages', 'study'].includes(parts[0]);
   return folders.find((folder) => mayImport.has(folder)) ?? (isNested ? folders[1] : parts[0]);
 }
 
@@ -75,14 +88,16 @@ function importsOf(file: string, isAtRunTime = false) {
   const whole = readFileSync(join(root, file), 'utf8');
   const text = isAtRunTime ? whole.replace(/^(import|export) type [^;]*;/gm, '') : whole;
   const specifiers = text.matchAll(
-    /(?:^(?:import|export)[^'"]*?from |^import |\bimport\(\s*)'([.#][^']+)'/gm,
+    /(?:^(?:import|export)[^'"]*?from |^import |\bimport\(\s*)'((?:[.#]|dissent-study)[^']+)'/gm,
   );
   return [...specifiers].map(([, name = '']) =>
-    name.startsWith('#') ? `${name.slice(1)}.ts` : normalize(join(dirname(file), name)),
+    name.startsWith('.')
+      ? normalize(join(dirname(file), name))
+      : relative(root, fileURLToPath(import.meta.resolve(name))),
   );
 }
 
-const sources = globSync('{src,packages,nemesis,workloads,checkers,reports}/**/*.ts', {
+const sources = globSync('{src,packages,nemesis,workloads,checkers,reports,study}/**/*.ts', {
   cwd: root,
 }).filter((file) => !/node_modules|\/test\//.test(file) && !isEntryPoint(file));
 
@@ -113,19 +128,27 @@ describe('layers', () => {
 
   it('only the registry and the code about algorithms import the built-in system', () => {
     const mayKnow = [
-      /^src\/(builtin|adapter\/stepped)\//,
+      /^(src\/builtin|src\/adapter\/stepped|study)\//,
       /^src\/systems\/(index|maelstrom\/builtin-node)\.ts$/,
-      /^src\/batch\/(hunt\/builtin|papers)\//,
+      /^src\/batch\/hunt\/builtin\//,
       /^src\/cli\/(list|maelstrom|playground|scenario)\.ts$/,
     ];
     const forbidden = sources
       .filter((file) => !mayKnow.some((pattern) => pattern.test(file)))
       .flatMap((file) =>
         importsOf(file)
-          .filter((target) => target.startsWith('src/builtin/'))
+          .filter((target) => /^(src\/builtin|study\/(?!papers))/.test(target))
           .map((target) => `${file} imports ${target}`),
       );
     assert.deepEqual(forbidden, []);
+  });
+
+  it('the product imports the workspace `study` only through its exports', () => {
+    const inner = /from '(#study|[./]+\/study)\//;
+    assert.deepEqual(
+      sources.filter((file) => inner.test(readFileSync(join(root, file), 'utf8'))),
+      [],
+    );
   });
 
   it('the driver of stepped nodes loads no built-in algorithm', () => {
@@ -134,7 +157,8 @@ describe('layers', () => {
       for (const target of importsOf(file, true)) if (sources.includes(target)) loaded.add(target);
     }
     assert.ok(loaded.has('src/builtin/node/driver.ts'));
-    const isAlgorithm = (file) => /^src\/builtin\/consensus\/(algorithms\.ts|.+\/)/.test(file);
+    const isAlgorithm = (file) =>
+      /^(study\/|src\/builtin\/consensus\/(algorithms\.ts|.+\/))/.test(file);
     assert.deepEqual([...loaded].filter(isAlgorithm), []);
   });
 
@@ -143,6 +167,7 @@ describe('layers', () => {
     const forbidden = sources.flatMap((file) => {
       const from = moduleOf(file);
       return importsOf(file)
+        .filter((target) => !(registries.includes(file) && moduleOf(target) === 'study/algorithms'))
         .filter((target) => ![from, ...(mayImport.get(from) ?? [])].includes(moduleOf(target)))
         .map((target) => `${file} imports ${target}`);
     });

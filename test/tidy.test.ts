@@ -23,7 +23,7 @@ const fieldWords: Readonly<Record<string, string>> = {
 };
 
 /** The folders in which that jargon is banned. */
-const renamed = ['src/batch/', 'nemesis/', 'src/cli/', 'src/store/'];
+const renamed = ['src/batch/', 'nemesis/', 'src/cli/', 'src/store/', 'study/papers/'];
 
 /** Paraphrases that comments must not use, and the field's terms for them. */
 const paraphrases: readonly (readonly [RegExp, string])[] = [
@@ -42,12 +42,12 @@ const plainlyWorded = [
   '{bench,reports,tools}/**/*.ts',
   'checkers/*.ts',
   'checkers/{causal,growth,linearizable,objects,transactions,weaker}/**/*.ts',
-  'checkers/porcupine-ts/{src,tools}/**/*.ts',
+  'packages/porcupine-ts/{src,tools}/**/*.ts',
   'packages/{core,process-clock,seeded-random,toxiproxy-server}/**/*.ts',
   'src/*.ts',
   'src/adapter/*.ts',
   'src/adapter/{kv,running,simulated}/*.ts',
-  'src/batch/papers/**/*.ts',
+  'study/**/*.ts',
   'src/{builtin,run,systems}/**/*.ts',
   // Excludes the overlays of the Go runtime, whose strings hold Go source.
   'src/sim/**/!(overlay)/*.ts',
@@ -55,7 +55,7 @@ const plainlyWorded = [
   'src/{check,cli,cluster,maelstrom,store}/**/*.ts',
 ];
 
-const sources = globSync('{src,packages,nemesis,workloads,checkers,reports}/**/*.ts', {
+const sources = globSync('{src,packages,nemesis,workloads,checkers,reports,study}/**/*.ts', {
   cwd: root,
 }).filter((file) => !file.includes('node_modules') && !file.includes('/test/'));
 
@@ -87,7 +87,7 @@ describe('tidy', () => {
 
   it('comments do not personify nodes and functions', () => {
     const wrong = sources
-      .filter((file) => /^(src\/batch|nemesis\/schedule)\//.test(file))
+      .filter((file) => /^(src\/batch|study\/papers|nemesis\/schedule)\//.test(file))
       .filter((file) => {
         const comments = readFileSync(join(root, file), 'utf8').match(/\/\*[\s\S]*?\*\/|\/\/.*/g);
         return /\b(whoever|nobody|somebody|everybody|anybody)\b/i.test(comments?.join() ?? '');
@@ -128,7 +128,7 @@ describe('tidy', () => {
     const wrong = sources.filter(
       (file) =>
         // A stand-alone package that locates its own worker.
-        !file.startsWith('checkers/porcupine-ts/') &&
+        !file.startsWith('packages/porcupine-ts/') &&
         byPath.test(readFileSync(join(root, file), 'utf8').replace(/^(import|export) .*$/gm, '')),
     );
     assert.deepEqual(wrong, []);
@@ -137,7 +137,9 @@ describe('tidy', () => {
   it('algorithms have no clock, no randomness and no timers of their own', () => {
     const forbidden =
       /\b(Date\.now|Math\.random|performance\.now|setTimeout|setInterval|process\.|['"]node:)/;
-    const impure = globSync('src/builtin/consensus/**/*.ts', { cwd: root }).filter((file) =>
+    const impure = globSync('{src/builtin/consensus,study/algorithms}/**/*.ts', {
+      cwd: root,
+    }).filter((file) =>
       forbidden.test(
         readFileSync(join(root, file), 'utf8').replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, ''),
       ),

@@ -1,13 +1,14 @@
 /**
  * Builds `dist` for the package, as part of `npm pack`: declarations by
  * `tsc -p tsconfig.build.json`, JavaScript by esbuild, which bundles it into a few files, and the
- * scripts and style sheets of report pages. `porcupine-ts` is bundled too, so the package does not
- * depend on it.
+ * scripts and style sheets of report pages. The workspaces `porcupine-ts` and `dissent-study` are
+ * bundled too, so the package does not depend on them.
  */
 
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { buildSync, transformSync } from 'esbuild';
 import { withoutRepeatedImports } from './chunk-imports.ts';
 import {
@@ -21,21 +22,19 @@ import {
 } from './contents.ts';
 
 const dist = join(root, 'dist');
-const carried = 'checkers/porcupine-ts';
+const carried = 'packages/porcupine-ts';
 
-/** A bare import of a module in `dist`: `porcupine-ts`, `porcupine-ts/history` or `#src/errors`. */
-const named = /(\bfrom\s*|\bimport\s*\(?\s*)(["'])(porcupine-ts|#)([^"']*)\2/g;
+/** A bare import of a module in `dist`: `#src/errors`, or an export of a workspace. */
+const named = /(\bfrom\s*|\bimport\s*\(?\s*)(["'])((?:porcupine-ts|dissent-study|#)[^"']*)\2/g;
 
 /**
  * Rewrites such imports to relative paths, which work in every module resolution mode. Throws for a
- * path that porcupine-ts does not export.
+ * path that a workspace does not export.
  */
-function redirect(text: string, file: string, { exports }: Manifest): string {
-  return text.replace(named, (_, before: string, quote: string, name: string, rest: string) => {
-    const source = name === '#' ? `${rest}.ts` : exports[`.${rest}`];
-    if (source === undefined) throw new Error(`${file}: porcupine-ts exports no .${rest}`);
-    const target = name === '#' ? source : posix.join(carried, source);
-    const path = posix.relative(posix.dirname(file), target.replace(/\.ts$/, '.js'));
+function redirect(text: string, file: string): string {
+  return text.replace(named, (_, before: string, quote: string, specifier: string) => {
+    const source = posix.relative(root, fileURLToPath(import.meta.resolve(specifier)));
+    const path = posix.relative(posix.dirname(file), source.replace(/\.ts$/, '.js'));
     return `${before}${quote}${path.startsWith('.') ? path : `./${path}`}${quote}`;
   });
 }
@@ -49,10 +48,9 @@ function declare(): void {
     cwd: root,
     stdio: 'inherit',
   });
-  const manifest = manifestIn(carried);
   for (const file of globSync('**/*.d.ts', { cwd: dist })) {
     if (file.startsWith(carried)) continue;
-    const text = redirect(readFileSync(join(dist, file), 'utf8'), file, manifest);
+    const text = redirect(readFileSync(join(dist, file), 'utf8'), file);
     writeFileSync(join(dist, file), `${nodeTypes}${text}`);
   }
 }
@@ -78,15 +76,15 @@ function prune(entries: readonly string[]): void {
 
 /** For library users. The CLI reports the same without a stack trace. */
 const versionCheck =
-  'if (Number.parseInt(globalThis.process.versions.node) < 24) throw new Error("dissent needs Node 24 or newer, and this is "' +
-  ' + globalThis.process.version + ": `npm install node@24` brings one into your folder.");';
+  'if (Number.parseInt(globalThis.process.versions.node) < 26) throw new Error("dissent needs Node 26 or newer, and this is "' +
+  ' + globalThis.process.version + ": `npm install node@26` brings one into your folder.");';
 
 /**
  * Drops comments and whitespace; users read the declarations. Names and short lines keep stack
  * traces readable.
  */
 const compacted = (code: string): string =>
-  transformSync(code, { charset: 'utf8', target: 'node24', minifyWhitespace: true, lineLimit: 120 })
+  transformSync(code, { charset: 'utf8', target: 'node26', minifyWhitespace: true, lineLimit: 120 })
     .code;
 
 /**
@@ -106,7 +104,9 @@ function bundle(entries: readonly string[], { dependencies, peerDependencies }: 
     write: false,
     format: 'esm',
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
+    // An older Node must parse the code to reach the version check.
+    supported: { using: false },
     external: Object.keys({ ...dependencies, ...peerDependencies }),
     charset: 'utf8',
     minifySyntax: true,

@@ -37,7 +37,7 @@ export const exported = ({ exports }: Manifest): readonly string[] =>
 const started = /\b(?:import\.meta\.resolve|mainFile)\(\s*'#([^']+)',?\s*\)/g;
 
 const startedByName = (): readonly string[] =>
-  globSync('{src,packages,reports}/**/*.ts', { cwd: root }).flatMap((file) =>
+  globSync('{src,packages,reports,study}/**/*.ts', { cwd: root }).flatMap((file) =>
     [...readFileSync(join(root, file), 'utf8').matchAll(started)].map(([, name]) => `${name}.ts`),
   );
 
@@ -80,7 +80,7 @@ export function inliningOptions(
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     external: packages.filter((name) => !inlined.includes(name)),
     plugins: [requiredBuiltins, ...plugins],
   };

@@ -1,7 +1,7 @@
 /**
  * Removes the Node requirements from package-lock.json that would make `npm ci` warn on Node 20.
- * npm compares them with its own Node, but a checkout runs on the Node 24 that it installs.
- * Requirements of Node 24 or newer stay. `--check` only reports.
+ * npm compares them with its own Node, but a checkout runs on the Node 26 that it installs.
+ * Requirements of Node 26 or newer stay. `--check` only reports.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ const lock: { packages: Record<string, { engines?: { node?: string } }> } = JSON
   readFileSync(file, 'utf8'),
 );
 const satisfied = Object.values(lock.packages).filter(({ engines }) =>
-  /^>= ?2[1-3]\b/.test(engines?.node ?? ''),
+  /^>= ?2[1-5]\b/.test(engines?.node ?? ''),
 );
 
 if (!process.argv.includes('--check')) {

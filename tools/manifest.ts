@@ -22,6 +22,9 @@ const backupFile = 'package.source.json';
 
 const devOnlyFields = ['scripts', 'devDependencies', 'workspaces', 'allowScripts'];
 
+/** Only tests import through these. */
+const devOnlyImports = ['#test/*', '#study/*'];
+
 const isSource = (file: unknown): file is string =>
   typeof file === 'string' && file.endsWith('.ts');
 
@@ -46,7 +49,7 @@ const mapped = (
     ? undefined
     : Object.fromEntries(
         Object.entries(entries as Json)
-          .filter(([name]) => !name.startsWith('#test/'))
+          .filter(([name]) => !devOnlyImports.includes(name))
           .map(([name, target]) => [name, map(target)]),
       );
 
@@ -59,7 +62,7 @@ function repositoryOf({ GITHUB_SERVER_URL, GITHUB_REPOSITORY }: NodeJS.ProcessEn
 /** The published manifest, with source paths replaced by build paths. */
 export function published(manifest: Json): Json {
   // A checkout installs its own Node, so only the package requires one.
-  const { engines = { node: '>=24' }, exports, imports, sideEffects } = manifest;
+  const { engines = { node: '>=26' }, exports, imports, sideEffects } = manifest;
   const rest = Object.entries(manifest).filter(([name]) => !devOnlyFields.includes(name));
   const changed = {
     engines,

@@ -1,8 +1,8 @@
 /**
  * Packs and publishes `porcupine-ts` and `dissent`, which have one version between them:
  *
- *     node tools/release.ts v0.11.0             what .github/workflows/release.yml does for a tag
- *     node tools/release.ts v0.11.0 --dry-run   does all of it but the upload; also without a tag, before there is one
+ *     node tools/release.ts v0.12.0             what .github/workflows/release.yml does for a tag
+ *     node tools/release.ts v0.12.0 --dry-run   does all of it but the upload; also without a tag, before there is one
  *
  * `--out <folder>` keeps the packed files in a folder that exists.
  *
@@ -23,7 +23,7 @@ interface Manifest {
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** In the order of publishing. */
-const folders = ['checkers/porcupine-ts', '.'];
+const folders = ['packages/porcupine-ts', '.'];
 
 const npm = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('npm', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });

@@ -73,6 +73,8 @@ export const consensus: WorkloadKind<Options> = {
     activeKeys: { min: 1, max: 300, scales: 'keys' },
     proposalsPerKey: { min: 10, max: 1000, scales: 'lifetime' },
   },
+  // A node may serve a decided key from memory, where a replicated log orders every request.
+  fixedMix: { proposalsPerKey: 1 },
   create: (options): Workload => ({
     name: 'consensus',
     claim: 'All processes learn the same value for each key, and that value was proposed.',

@@ -46,7 +46,6 @@ const choices: Readonly<Record<KeyDistribution, ChooseKey>> = {
     count === 1 || fraction(random) < hotShare ? 0 : 1 + random.below(count - 1),
 };
 
-/** Older run folders record no distribution; theirs was uniform. */
 export function chooseKey(distribution: KeyDistribution = 'uniform'): ChooseKey {
   const choose = choices[distribution];
   return (random, count) => {

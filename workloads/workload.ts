@@ -29,8 +29,6 @@ export interface WorkloadSettings {
    * strongest.
    */
   readonly consistencyModels?: readonly string[] | undefined;
-  /** Omitted in tests of earlier releases, which must keep their requests. */
-  readonly workloadVersion?: number | undefined;
 }
 
 /** How every key that the run used is read on every node, after the final operations. */

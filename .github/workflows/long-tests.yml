@@ -12,11 +12,11 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-go@v7
         with:
           # Pinned as in ci.yml.
-          go-version: '1.26'
+          go-version: '1.27'
       - uses: mamba-org/setup-micromamba@v3
       # Ubuntu restricts user namespaces, which --network namespaces needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

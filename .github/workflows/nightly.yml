@@ -32,7 +32,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       # Restoring both shards' corpora of the last night into one folder merges them.
       - uses: actions/cache/restore@v5
@@ -65,7 +65,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       - run: .ci/job properties
   long-tests:
@@ -77,7 +77,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       - uses: actions/setup-go@v7
         with:
@@ -95,7 +95,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-go@v7
         with:
           go-version: stable
@@ -123,7 +123,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-go@v7
         with:
           go-version: ${{ matrix.go }}
@@ -142,7 +142,7 @@ jobs:
       matrix:
         # The oldest supported releases, and the newest. A new release fails here until the SDKs know it.
         include:
-          - { go: '1.26', node: '24', python: '3.9' }
+          - { go: '1.27', node: '26', python: '3.14' }
           - { go: stable, node: latest, python: '3.x' }
     steps:
       - uses: actions/checkout@v7
@@ -168,7 +168,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       - run: .ci/job mutants ${{ matrix.algorithm }}
   report:
@@ -180,7 +180,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       - uses: actions/download-artifact@v8
         with:

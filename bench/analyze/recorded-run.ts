@@ -130,7 +130,7 @@ class History {
 }
 
 /** Writes a deterministic run of this many operations into an empty folder. */
-export function writeRecordedRun(folder: string, operations: number): void {
+export function writeRecordedRun(folder: string, operations: number, seed = 1): void {
   const seconds = Math.ceil((2 * operations * stepNs) / 1e9);
   const schedule = Array.from({ length: Math.floor(seconds / (faultEveryMs / 1000)) }, (_, i) => ({
     at: (i + 0.5) * faultEveryMs,
@@ -143,7 +143,7 @@ export function writeRecordedRun(folder: string, operations: number): void {
   const spec = buildSpec({ ...request, schedule }, 1);
   const startedAt = new Date(0).toISOString();
   writeTest(folder, { spec, circumstances: { startedAt, originNs: 0 } });
-  const random = stream(1, 'bench');
+  const random = stream(seed, 'bench');
   const history = new History(join(folder, runFiles.history));
   const working = new Clients(random);
   history.nemesis('info', 'phase', 'main');

@@ -16,6 +16,7 @@ import { smallRaftBugs } from './bugs/small-raft.ts';
 import { situationBugs } from './bugs/small-raft-situations.ts';
 import { storeBugs } from './bugs/stores.ts';
 import { heldOutBugs } from './held-out/bugs.ts';
+import { heldOutServerBugs } from './held-out/servers.ts';
 
 export const catalogue: readonly Bug[] = [
   ...smallRaftBugs,
@@ -32,6 +33,7 @@ export const catalogue: readonly Bug[] = [
   ...storeBugs,
   ...plantedServerBugs,
   ...serverMutants,
+  ...heldOutServerBugs,
 ];
 
 export function bugNamed(name: string): Bug {

@@ -1,10 +1,10 @@
 /** A bug of the catalogue, and the project that contains it. */
 
 /**
- * `extra` has the stepped bugs for which the default part has no time, and `held-out` those on
- * which no search is tuned.
+ * `extra` has the stepped bugs for which the default part has no time, and the `held-out` parts
+ * those on which no search is tuned.
  */
-export const parts = ['stepped', 'extra', 'held-out', 'servers'] as const;
+export const parts = ['stepped', 'extra', 'held-out', 'servers', 'held-out-servers'] as const;
 export type Part = (typeof parts)[number];
 
 export const usualCpuSeconds: Readonly<Record<Part, number>> = {
@@ -12,6 +12,7 @@ export const usualCpuSeconds: Readonly<Record<Part, number>> = {
   extra: 20,
   'held-out': 20,
   servers: 90,
+  'held-out-servers': 30,
 };
 
 /** A twin is the same program without the defect. */

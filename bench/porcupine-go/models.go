@@ -1,4 +1,4 @@
-// The models of checkers/porcupine-ts/src/models/register.ts and kv.ts, for Porcupine.
+// The models of packages/porcupine-ts/src/models/register.ts and kv.ts, for Porcupine.
 
 package main
 

@@ -6,7 +6,7 @@
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { random } from '#checkers/porcupine-ts/test/support/generated';
+import { random } from '#packages/porcupine-ts/test/support/generated';
 import type { File } from './histories.ts';
 
 export interface KvShape {

@@ -4,7 +4,7 @@ import {
   type RegisterHistory,
   registerHistory,
   type Shape,
-} from '#checkers/porcupine-ts/test/support/generated';
+} from '#packages/porcupine-ts/test/support/generated';
 
 export interface LargeShape extends Shape {
   readonly keys: number;

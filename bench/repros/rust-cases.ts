@@ -65,12 +65,12 @@ function writeAdapter(folder: string, variant: string, text: string, binary: str
   writeFileSync(file, stringify({ ...adapter, command: command.replace(/^\S+/, binary) }));
 }
 
-const voteFix: Change = [
+export const voteFix: Change = [
   'raft.rs',
   'self.storage.save_vote(term, None)?;',
   'if term > self.term() { $& }',
 ];
-const syncFix: Change = [
+export const syncFix: Change = [
   'storage.rs',
   /self\.file\.flush\(\)$/m,
   '$&?; self.file.get_ref().sync_data()',

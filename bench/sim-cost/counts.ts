@@ -9,6 +9,8 @@ export interface Counts {
   /** With the start of the cluster. */
   readonly virtualSeconds: number;
   readonly operations: number;
+  /** The writes of one node to another. */
+  readonly messages: number;
   readonly roundTrips: number;
 }
 
@@ -31,6 +33,7 @@ export async function countsOf(worker: SimWorker, spec: TestSpec): Promise<Count
   return {
     virtualSeconds: (run.originNs + run.endNs) / 1e9,
     operations: run.history.filter(({ type }) => type === 'ok').length,
+    messages: run.counters.messages,
     roundTrips: roundTrips() - before,
   };
 }

@@ -9,6 +9,7 @@ import { systems } from '#src/systems/index';
 import { withCpuTime } from '../tree-cpu.ts';
 
 const root = join(import.meta.dirname, '..', '..');
+const pages = ['systems.md', 'sql.md'];
 
 /** Without a binary, these would be compiled to WebAssembly. */
 const goServers: Readonly<Record<string, string>> = { etcd: 'etcd', nats: 'nats-server' };
@@ -16,9 +17,9 @@ const goServers: Readonly<Record<string, string>> = { etcd: 'etcd', nats: 'nats-
 export const servers: readonly string[] = [...systems.keys()].filter(simulatedAdapterFile);
 
 export function documentedTest(server: string): readonly string[] {
-  const page = readFileSync(join(root, 'docs', `${server}.md`), 'utf8');
-  const [, command] = /^dissent (test \w+ --world sim .*)/m.exec(page) ?? [];
-  if (command === undefined) throw new Error(`docs/${server}.md gives no simulated test`);
+  const text = pages.map((page) => readFileSync(join(root, 'docs', page), 'utf8')).join('\n');
+  const [, command] = new RegExp(`^dissent (test ${server} --world sim .*)`, 'm').exec(text) ?? [];
+  if (command === undefined) throw new Error(`the manual gives no simulated test of ${server}`);
   return command.split(' ');
 }
 

@@ -1,4 +1,4 @@
-/** The six subjects. Each is built below `cache`, unless it is there. */
+/** The subjects. Each is built below `cache`, unless it is there. */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { executableIn } from '#packages/core/executable';
 import { hashicorpServer, installed } from '../known-bugs/install.ts';
 import { adapterName, build } from '../protocol-bugs/build.ts';
+import { syncFix, voteFix } from '../repros/rust-cases.ts';
 
 interface Prepared {
   readonly workload?: string;
@@ -21,9 +22,11 @@ export interface Subject {
 
 const root = join(import.meta.dirname, '..', '..');
 
+const textOf = (path: string): string => readFileSync(join(root, path), 'utf8');
+
 /** The adapter in the first tab of this language in the quick start. */
 function documentedAdapter(language: string): string {
-  const page = readFileSync(join(root, 'docs', 'quick-start.md'), 'utf8');
+  const page = textOf('docs/quick-start.md');
   const [, adapter] =
     new RegExp(`^### ${language}$.*?\`\`\`yaml\n(.*?)\`\`\``, 'ims').exec(page) ?? [];
   if (adapter === undefined) throw new Error(`docs/quick-start.md has no adapter for ${language}`);
@@ -31,21 +34,69 @@ function documentedAdapter(language: string): string {
 }
 
 /**
- * An example with the adapter of its quick start, which `command` builds. Only the build is cached,
- * so that a change of the page takes effect.
+ * A copy of the repository's folder `source`, which `command` builds after `edit`. Only the build
+ * is cached, so that a change of the adapter takes effect.
  */
-function quickStart(cache: string, language: string, command: string): Prepared {
-  const cwd = join(cache, language);
-  const system = join(cwd, 'dissent.yaml');
+function builtCopy(
+  cwd: string,
+  source: string,
+  command: string,
+  adapter: string,
+  edit?: () => void,
+): Prepared {
+  const system = join(cwd, 'bench.yaml');
   if (!existsSync(system)) {
-    cpSync(join(root, 'examples', `${language}-kv`), cwd, { recursive: true });
+    cpSync(join(root, source), cwd, { recursive: true });
+    edit?.();
     execFileSync('sh', ['-c', command], { cwd, stdio: ['ignore', 2, 2] });
   }
-  writeFileSync(system, documentedAdapter(language).replace(/^build:.*\n/m, ''));
+  writeFileSync(system, adapter.replace(/^build:.*\n/m, ''));
   return { system };
 }
 
+const quickStart = (cache: string, language: string, command: string): Prepared =>
+  builtCopy(join(cache, language), `examples/${language}-kv`, command, documentedAdapter(language));
+
+/** Without its two bugs, which would end tests early. */
+function tinyraft(cache: string): Prepared {
+  const cwd = join(cache, 'tinyraft');
+  const command = 'CARGO_PROFILE_DEV_OPT_LEVEL=1 cargo build --quiet --target-dir target';
+  return builtCopy(
+    cwd,
+    'examples/tinyraft',
+    command,
+    textOf('examples/tinyraft/dissent.yaml'),
+    () => {
+      for (const [file, from, to] of [voteFix, syncFix]) {
+        const path = join(cwd, 'src', file);
+        writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
+      }
+    },
+  );
+}
+
 export const subjects: Readonly<Record<string, Subject>> = {
+  tinyraft: { tests: 24, prepare: tinyraft },
+  'etcd-raft': {
+    tests: 12,
+    prepare: (cache) =>
+      builtCopy(
+        join(cache, 'etcd-raft'),
+        'bench/protocol-bugs/etcd-server',
+        'go build -o server',
+        textOf('bench/protocol-bugs/adapters/etcd.yaml'),
+      ),
+  },
+  tokio: {
+    tests: 24,
+    prepare: (cache) =>
+      builtCopy(
+        join(cache, 'tokio'),
+        'bench/native-simulation',
+        'cargo build --quiet --release --target-dir target',
+        textOf('bench/native-simulation/register.yaml'),
+      ),
+  },
   'raft-rs': {
     tests: 24,
     prepare: (cache) => ({

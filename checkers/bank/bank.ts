@@ -13,6 +13,7 @@ import type { History, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { describeOperation, processOf, show } from '#packages/core/history/source';
 import { isLargeInteger, isNumeric } from '#packages/core/large-integers';
+import { sum } from '#packages/core/sum';
 import type { CheckContext, CheckResult, ShippedChecker } from '../checker.ts';
 import { isOk, type ReductionRule } from '../effects.ts';
 import { phaseIndex } from '../final-phase.ts';
@@ -58,8 +59,6 @@ function balancesOf(op: Operation): Balances {
   if (typeof value !== 'object' || Array.isArray(value)) throw wrongOperation(op);
   return value as Balances;
 }
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
 const isNumberAsText = (value: unknown): boolean =>
   typeof value === 'string' && value.trim() !== '' && Number.isFinite(Number(value));

@@ -13,18 +13,6 @@ const snapshotOrigin = invariantName('I33');
 export const isOfDelivery = (invariant: string): boolean =>
   invariant === entryOrder || invariant === snapshotOrigin;
 
-/** By invariant: its signature in 0.9.0, whose glue for MIT's lab panicked instead. */
-export const formerPanics: ReadonlyMap<string, string> = new Map([
-  [
-    entryOrder,
-    'crash: panic: Raft sent index N on applyCh after index N at main.(*labNode).apply (dissent_lab.go:163)',
-  ],
-  [
-    snapshotOrigin,
-    'crash: panic: Raft delivered or saved a snapshot that is not the one it was given at main.(*labNode).restore (dissent_lab.go:180)',
-  ],
-]);
-
 export const rejectionPrefix = 'event: the state machine rejected ';
 
 /** The event of a line that Dissent has printed for a rejection. */

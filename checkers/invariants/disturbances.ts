@@ -3,10 +3,12 @@
 import { remarksIn } from '#packages/core/history/long';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import type { StorageEffect } from '#packages/core/metrics/faults';
+import type { FaultWindow, StorageEffect } from '#packages/core/metrics/faults';
 
 export interface Disturbance {
   readonly kind: string;
+  /** The fault as reports word it: `n4 and n5 are isolated`. */
+  readonly words?: string | undefined;
   readonly nodes: readonly string[];
   readonly fromNs: number;
   readonly untilNs: number;
@@ -15,11 +17,14 @@ export interface Disturbance {
 
 export type EffectOf = (kind: string, parameters: unknown) => StorageEffect;
 
+export type WordsOf = (fault: FaultWindow) => string;
+
 /** In order of their start, on a clock on which the history begins at `originNs`. */
 export function disturbancesIn(
   history: History,
   originNs: number,
   effectOf: EffectOf,
+  wordsOf?: WordsOf,
 ): Disturbance[] {
   const faults = faultWindowsOf(history)
     // A skipped fault that took time may have restarted its target.
@@ -27,13 +32,17 @@ export function disturbancesIn(
       ({ outcome, begunNs, startNs, endNs }) =>
         outcome.kind !== 'skipped' || endNs > (begunNs ?? startNs),
     )
-    .map(({ kind, resolved, hit = [], strikes = [], begunNs, startNs, endNs, parameters }) => ({
-      kind,
-      nodes: [...new Set([...resolved, ...hit, ...strikes.map(({ node }) => node)])],
-      fromNs: originNs + (begunNs ?? startNs),
-      untilNs: originNs + endNs,
-      effect: effectOf(kind, parameters),
-    }));
+    .map((fault) => {
+      const { kind, resolved, hit = [], strikes = [], begunNs, startNs, endNs, parameters } = fault;
+      return {
+        kind,
+        words: wordsOf?.(fault),
+        nodes: [...new Set([...resolved, ...hit, ...strikes.map(({ node }) => node)])],
+        fromNs: originNs + (begunNs ?? startNs),
+        untilNs: originNs + endNs,
+        effect: effectOf(kind, parameters),
+      };
+    });
   const from = (timeNs: number) => ({ fromNs: originNs + timeNs, untilNs: Infinity });
   const exits = remarksIn(history).flatMap(({ f, node, time }): Disturbance[] =>
     f === 'node-exit' && node

@@ -139,12 +139,12 @@ function contextSteps(
   const faults = disturbances
     .filter(({ nodes, effect }) => effect === 'none' || nodes.some(isInvolved))
     .filter(({ fromNs, untilNs }) => fromNs <= second.timeNs && untilNs >= first.timeNs)
-    .map(({ kind, nodes, fromNs, untilNs }) => {
+    .map(({ kind, words, nodes, fromNs, untilNs }) => {
       const since = fromNs < first.timeNs ? ` since ${time(fromNs)}` : '';
       const until = untilNs < second.timeNs ? ` until ${time(untilNs)}` : '';
       return {
         ns: Math.max(fromNs, first.timeNs),
-        text: `${kind} (${nodes.join(', ')})${since}${until}`,
+        text: `${words ?? `${kind} (${nodes.join(', ')})`}${since}${until}`,
       };
     });
   const own = eventsBetween(events, context).map((one) => ({ ns: one.timeNs, text: textOf(one) }));

@@ -39,7 +39,7 @@ export interface MessageOrigin {
 export interface RuleTally {
   checked: number;
   unchecked: number;
-  /** Traces of release 0.8.0 also have the causes of excuses here. */
+  /** Why the rule could not decide a message. */
   doubt?: Doubt | 'flexible' | 'undecoded' | 'mapping';
   excuses?: readonly Excuse[];
   /** Only a membership change could justify some step, which `checked` does not count. */
@@ -48,6 +48,8 @@ export interface RuleTally {
 
 export interface RuleViolation {
   readonly rule: string;
+  /** Set if `rule` is an invariant, of which this kind of violation has its own signature. */
+  readonly variant?: string;
   readonly text: string;
   /** Describes a safe design that takes this step, if there is one. */
   readonly safeDesign?: string;
@@ -92,7 +94,7 @@ export interface MessageSummary {
   readonly undecoded: readonly string[];
   /** The delivered messages whose type says that they carry a snapshot. */
   readonly snapshots?: number;
-  /** By name. Earlier releases had no rules. */
+  /** What each protocol rule has checked, by its name. */
   readonly rules?: Readonly<Record<string, RuleTally>>;
   readonly uncheckedRules?: Readonly<Record<string, Miss>>;
   /** The nodes that were sent entries without their commands. */

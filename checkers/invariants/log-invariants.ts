@@ -196,6 +196,7 @@ export class LogInvariants {
   #violate({ violation, ...event }: LogEvent): void {
     const {
       rule: name,
+      variant,
       text,
       evidence,
       safeDesign,
@@ -213,8 +214,9 @@ export class LogInvariants {
       this.exempt.set(one.node, erasure.kind);
       return this.#excuse(name, excuse('damaged-disk', erasure.kind));
     }
-    this.#listFor({ name, events, safeDesign })?.push({
+    this.#listFor({ name, variant, events, safeDesign })?.push({
       name,
+      ...(variant && { variant, causes: [`This is safe in some designs: ${safeDesign}.`] }),
       explanation: `${text}${inGroup(event)}`,
       events,
       safeDesign,

@@ -7,7 +7,7 @@ import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import type { Observation } from '#packages/core/observation';
 import { protocolRules } from '../protocol/all.ts';
 import type { EventMonitor } from './check-events.ts';
-import { disturbancesIn, type EffectOf } from './disturbances.ts';
+import { disturbancesIn, type EffectOf, type WordsOf } from './disturbances.ts';
 import { anomalyOf, leadOf } from './explain.ts';
 import { applyOrder, invariantName } from './facts.ts';
 import type { LogEvent } from './log-event.ts';
@@ -34,8 +34,9 @@ export function logMonitor(
   history: History,
   originNs: number,
   effectOf: EffectOf,
+  wordsOf?: WordsOf,
 ): EventMonitor<LogEvent> {
-  const disturbances = disturbancesIn(history, originNs, effectOf);
+  const disturbances = disturbancesIn(history, originNs, effectOf, wordsOf);
   const invariants = new LogInvariants(disturbances);
   const context: LogEvent[] = [];
   const counts = new Map<string, number>();

@@ -68,7 +68,10 @@ export interface Evidence {
   readonly leaders: number;
 }
 
-/** Older traces do not list a pattern's invariants. Its first rule needs no optional group. */
+/**
+ * Returns a pattern's invariants. Without a list, it has the first rule, which needs no optional
+ * group.
+ */
 function invariantsOf([key, ev, details]: DeclaredPattern): readonly string[] {
   if (details !== undefined) return details.invariants;
   const id = rules.get(ev)?.[0]?.invariant;

@@ -11,9 +11,10 @@
  * operation before those of two.
  */
 
-import { check, illegal, type Model } from 'porcupine-ts';
+import { illegal, type Model } from 'porcupine-ts';
 import { type AnyInterval, returnOf } from './by-call.ts';
 import { type Limits, reduce, type Violation } from './reduce.ts';
+import { StepBudget } from './step-budget.ts';
 
 type AnyModel = Model<unknown, unknown, unknown>;
 
@@ -31,7 +32,7 @@ export interface Culprits {
 
 /** Larger sets would not help a reader. */
 const setMax = 3;
-/** Share of the time for a set that explains all of the history. */
+/** Share of the time and the steps for a set that explains all of the history. */
 const wholeShare = 0.7;
 /** The most positions at which the state is examined. */
 const positionsMax = 1000;
@@ -46,9 +47,15 @@ class Search {
   readonly #model: AnyModel;
   readonly #operations: readonly AnyInterval[];
   readonly #endMs: number;
+  readonly #steps: StepBudget;
   readonly #byId: ReadonlyMap<unknown, AnyInterval>;
 
-  constructor(model: AnyModel, operations: readonly AnyInterval[], { timeLimitMs }: Limits) {
+  constructor(
+    model: AnyModel,
+    operations: readonly AnyInterval[],
+    { timeLimitMs, steps }: Required<Limits>,
+  ) {
+    this.#steps = steps;
     this.#model = model;
     this.#operations = operations;
     this.#endMs = performance.now() + timeLimitMs;
@@ -56,7 +63,7 @@ class Search {
   }
 
   get #leftMs(): number {
-    return this.#endMs - performance.now();
+    return this.#steps.isSpent ? 0 : this.#endMs - performance.now();
   }
 
   #isReadonly(op: AnyInterval): boolean {
@@ -81,11 +88,12 @@ class Search {
     const rest = this.#operations.filter((op) => !removed.includes(op));
     // Without any operation there is no partition.
     if (rest.length === 0) return { verdict: 'ok' as const, linearization: [] };
-    return check(this.#model, rest, { timeLimitMs: Math.max(1, this.#leftMs) }).partitions[0];
+    return this.#steps.check(this.#model, rest, Math.max(1, this.#leftMs)).partitions[0];
   }
 
   #conflictOf(rest: readonly AnyInterval[], violation: Violation): readonly AnyInterval[] {
-    return reduce(this.#model, rest, violation, { timeLimitMs: Math.max(1, this.#leftMs / 4) });
+    const limits = { timeLimitMs: Math.max(1, this.#leftMs / 4), steps: this.#steps.share(1 / 4) };
+    return reduce(this.#model, rest, violation, limits);
   }
 
   /** The smallest set; undefined: none is small enough, or time was up. */
@@ -128,16 +136,16 @@ export function culprits(
   model: AnyModel,
   operations: readonly AnyInterval[],
   conflict: readonly AnyInterval[],
-  { timeLimitMs }: Limits,
+  { timeLimitMs, steps = new StepBudget() }: Limits,
 ): Culprits | undefined {
-  const whole = { timeLimitMs: timeLimitMs * wholeShare };
+  const whole = { timeLimitMs: timeLimitMs * wholeShare, steps: steps.share(wholeShare) };
   const all = new Search(model, operations, whole).find(conflict, setMax);
   if (all !== undefined) return { ...all, isAll: true };
   const end = conflict.reduce(
     (latest, op) => (op.kind === 'completed' ? Math.max(latest, returnOf(op)) : latest),
     -Infinity,
   );
-  const rest = { timeLimitMs: timeLimitMs * (1 - wholeShare) };
+  const rest = { timeLimitMs: timeLimitMs * (1 - wholeShare), steps };
   const first = new Search(model, until(operations, end), rest).find(conflict, 1);
   return first === undefined ? undefined : { ...first, isAll: false };
 }

@@ -14,16 +14,19 @@
  * the rest is too; and if the rest is not, neither is the history.
  */
 
-import { check, type Model, type RegisterView } from 'porcupine-ts';
+import type { Model, RegisterView } from 'porcupine-ts';
 import { pushTo } from '#packages/core/maps';
 import { textOf } from '../identity.ts';
 import { type AnyInterval, ByCall, returnOf } from './by-call.ts';
+import { StepBudget } from './step-budget.ts';
 
 type AnyModel = Model<unknown, unknown, unknown>;
 
 export interface Limits {
   /** For all attempts together. */
   readonly timeLimitMs: number;
+  /** The work for all attempts together. Default: any. */
+  readonly steps?: StepBudget;
 }
 
 /** The checker's result. */
@@ -38,6 +41,7 @@ const attemptMs = 50;
 class Reduction {
   readonly #model: AnyModel;
   readonly #endMs: number;
+  readonly #steps: StepBudget;
   /** Every operation is a read, a write or a successful cas, so its observed value is known. */
   readonly #isRegister: boolean;
 
@@ -45,10 +49,11 @@ class Reduction {
     this.#model = model;
     this.#isRegister = operations.every((op) => this.#view(op) !== undefined);
     this.#endMs = performance.now() + limits.timeLimitMs;
+    this.#steps = limits.steps ?? new StepBudget();
   }
 
   get leftMs(): number {
-    return this.#endMs - performance.now();
+    return this.#steps.isSpent ? 0 : this.#endMs - performance.now();
   }
 
   isIllegal(operations: readonly AnyInterval[]): boolean {
@@ -56,7 +61,7 @@ class Reduction {
     const { leftMs } = this;
     if (leftMs <= 0) return false;
     const timeLimitMs = Math.min(leftMs, Math.max(attemptMs, leftMs / 2));
-    return check(this.#model, operations, { timeLimitMs }).verdict === 'illegal';
+    return this.#steps.check(this.#model, operations, timeLimitMs).verdict === 'illegal';
   }
 
   /**

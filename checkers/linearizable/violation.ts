@@ -13,6 +13,7 @@ import { around, type Culprits, culprits } from './culprits.ts';
 import { explain } from './explain.ts';
 import { reduce } from './reduce.ts';
 import { isStaleRead } from './stale-read.ts';
+import { StepBudget } from './step-budget.ts';
 import type { Subject } from './subject.ts';
 import type { IllegalKey } from './tally.ts';
 
@@ -20,15 +21,18 @@ type IllegalPart = IllegalPartition<unknown, KeyedInput, unknown>;
 
 /** Explaining may take this share of the time that is left. */
 const explanationShare = 0.5;
-/** The time per violation, and the total time for finding the operations to blame. */
+/**
+ * The time per violation, and the total steps for finding the operations to blame. The steps
+ * usually end first, so that a history's explanation does not depend on the machine's load.
+ */
 export interface ExplanationLimits {
   readonly explanationMsMax: number;
-  readonly blameMsMax: number;
+  readonly blameSteps: number;
 }
 /** For hunts, which check thousands of histories. */
-export const oneOfMany: ExplanationLimits = { explanationMsMax: 1000, blameMsMax: 200 };
+export const oneOfMany: ExplanationLimits = { explanationMsMax: 1000, blameSteps: 100_000 };
 /** For a single history that a person will read. */
-export const single: ExplanationLimits = { explanationMsMax: 5000, blameMsMax: 5000 };
+export const single: ExplanationLimits = { explanationMsMax: 5000, blameSteps: 3_000_000 };
 
 /** The most operations of an anomaly to list; the latest are kept. */
 const involvedMax = 50;
@@ -68,7 +72,7 @@ export class Explainer {
   readonly #subject: Subject;
   readonly #endMs: number;
   readonly #msMax: number;
-  #blameMs: number;
+  readonly #blameSteps: StepBudget;
 
   /** `name`: of the kind of object. `endMs`: on the clock of `performance`. */
   constructor(name: string, subject: Subject, endMs: number, limits: ExplanationLimits) {
@@ -76,7 +80,7 @@ export class Explainer {
     this.#subject = subject;
     this.#endMs = endMs;
     this.#msMax = limits.explanationMsMax;
-    this.#blameMs = limits.blameMsMax;
+    this.#blameSteps = new StepBudget(limits.blameSteps);
   }
 
   /** The anomaly, and the partition in which `blocked` is the operation that it blames. */
@@ -145,14 +149,11 @@ export class Explainer {
     return isEnough ? conflict : reduce(model, part.operations, part, limits);
   }
 
-  /** Each violation may take half of the remaining time. */
+  /** Each violation may take half of the remaining steps. */
   #blame(part: IllegalPart, few: readonly AnyInterval[]): Culprits | undefined {
-    const timeLimitMs = Math.min(this.#blameMs / 2, this.#timeLimitMs);
-    if (timeLimitMs <= 1) return undefined;
-    const startedMs = performance.now();
-    const found = culprits(keyed(this.#subject.model), part.operations, few, { timeLimitMs });
-    this.#blameMs -= performance.now() - startedMs;
-    return found;
+    const limits = { timeLimitMs: this.#timeLimitMs, steps: this.#blameSteps.share(1 / 2) };
+    if (limits.timeLimitMs <= 1) return undefined;
+    return culprits(keyed(this.#subject.model), part.operations, few, limits);
   }
 
   /** The difference between a long list that was read and the known states. */

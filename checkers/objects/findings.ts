@@ -3,6 +3,7 @@
 import type { Operation } from '#packages/core/history/operation';
 import type { Pair } from '#packages/core/history/pairs';
 import { partitionPoint } from '#packages/core/search';
+import { sum } from '#packages/core/sum';
 import type { Anomaly } from '../checker.ts';
 import { did, span } from '../linearizable/explain.ts';
 import { shortened } from '../lists.ts';
@@ -27,7 +28,7 @@ export class Findings {
   }
 
   get count(): number {
-    return this.#counts.values().reduce((sum, count) => sum + count, 0);
+    return sum(this.#counts.values());
   }
 
   get anomalies(): readonly Anomaly[] {

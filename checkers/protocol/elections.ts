@@ -138,7 +138,19 @@ export class Elections {
     if (size > 1) this.#smallest[phase] = Math.min(this.#smallest[phase], size);
   }
 
-  sufficiency(phase: Phase, size: number, voters: number): Sufficiency {
+  /**
+   * The size of the configuration that is most favourable to these supporters: the `unchanged`
+   * voters, and the reconfigured nodes among the supporters, which count only if they are voters.
+   */
+  configurationFor(supporters: readonly string[], unchanged: number): number {
+    const { reconfigured } = this.#uncertainty;
+    if (reconfigured.size === 0) return unchanged;
+    return unchanged + supporters.filter((node) => reconfigured.has(node)).length;
+  }
+
+  /** `unchanged` is the result of `count`. */
+  sufficiency(phase: Phase, supporters: readonly string[], unchanged: number): Sufficiency {
+    const [size, voters] = [supporters.length, this.configurationFor(supporters, unchanged)];
     if (2 * size > voters) return 'majority';
     const { reconfigured, toleratesMinority } = this.#uncertainty;
     const other = Math.min(

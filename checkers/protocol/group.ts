@@ -17,6 +17,7 @@ import { type LogChange, noChange } from './leader-log.ts';
 import { PaxosState } from './paxos/state.ts';
 import { commitOwnTerm, commitQuorum } from './raft/commit-rules.ts';
 import { candidateLog } from './raft/election-rules.ts';
+import { contradictedTerm } from './raft/previous-terms.ts';
 import { RaftState } from './raft/state.ts';
 import { Truncations } from './raft/truncations.ts';
 import type { Arrival } from './rule.ts';
@@ -89,6 +90,8 @@ export class Group {
     if (kind === 'appendEntries' || kind === 'installSnapshot')
       change = this.raft.show(step, entries, commit || -1);
     else if (kind !== 'rejected') this.raft.catchUp(from);
+    const contradiction = this.raft.previousTerms.takeContradiction();
+    if (contradiction) this.#rules.report(contradictedTerm, step, contradiction);
     this.#rules.check(raftRules, step, this.raft);
     // `acknowledged-match` cannot judge it, so nothing has yet allowed for an unmapped snapshot.
     if (kind === 'appended' && !(step.isSuccess && (step.request ?? step.lastIndex) !== undefined))
@@ -110,7 +113,7 @@ export class Group {
     const { step, after } = arrival;
     const { kind, from, to, ballot, slot, arrivedAfter = after } = step;
     this.#elections.arrived(step);
-    if (isPaxos(kind)) this.paxos.arrived(step);
+    if (isPaxos(kind)) this.paxos.arrived(arrival);
     else this.raft.arrived(arrival);
     if (requestKinds[kind] !== undefined) return;
     if ((kind === 'appendEntries' || kind === 'accept') && !this.#hasSeenHigher(to, step))

@@ -8,7 +8,7 @@ import {
   sumOfExcuses,
 } from '#packages/core/excuse';
 import type { Matched, RuleTally } from '../invariants/log-event.ts';
-import type { Finding, ProtocolRule, RuleDescription, Violation } from './rule.ts';
+import type { Finding, ProtocolRule, Reported, RuleDescription, Violation } from './rule.ts';
 import { describeStep, type MessageKey, type Step } from './step.ts';
 import type { Uncertainty } from './uncertainty.ts';
 
@@ -32,7 +32,7 @@ export interface RuleState {
 /** A retransmission adds nothing to the evidence. */
 const contentOf = (step: Step): string => `${step.from} ${step.to} ${describeStep(step)}`;
 
-function eventOf({ rule, step, found }: Violated, nowNs: number): Matched {
+function eventOf(rule: Reported, step: Step, found: Violation, nowNs: number): Matched {
   const messageOf = (one: Step) => ({
     line: describeStep(one),
     message: { to: one.to, label: one.label, number: one.number, composedAfter: 0 },
@@ -61,7 +61,7 @@ function eventOf({ rule, step, found }: Violated, nowNs: number): Matched {
     isSecondary: true,
     group: step.group,
     ...messageOf(step),
-    violation,
+    violation: rule.variant ? { ...violation, variant: rule.variant } : violation,
   };
 }
 
@@ -115,6 +115,10 @@ export class RuleChecker {
       if (!count(tally, finding)) this.#reconsider(rule, step, state, tally);
     }
     if (this.#held.length > 0) this.#release(step.timeNs);
+  }
+
+  report(rule: Reported, step: Step, found: Violation): void {
+    this.found.push([step.from, eventOf(rule, step, found, step.timeNs)]);
   }
 
   /** If `update` changes the state by an assumption, these rules rely on it from then on. */
@@ -194,7 +198,7 @@ export class RuleChecker {
     this.#held = this.#held.filter((one) => !due.includes(one));
     for (const one of due) {
       (this.#tallies.get(one.rule.name) as RuleTally).checked += 1;
-      this.found.push([one.step.from, eventOf(one, nowNs)]);
+      this.found.push([one.step.from, eventOf(one.rule, one.step, one.found, nowNs)]);
     }
   }
 }

@@ -42,6 +42,11 @@ export interface RuleDescription {
   readonly standing: { readonly safeDesign: string } | { readonly necessity: string };
 }
 
+/** A rule, or a variant of an invariant that the model itself notices. */
+export interface Reported extends Pick<RuleDescription, 'name' | 'source' | 'standing'> {
+  readonly variant?: string;
+}
+
 export interface ProtocolRule<State> extends RuleDescription {
   readonly on: readonly MessageKey[];
   /** Must not change the state. */

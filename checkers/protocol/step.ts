@@ -42,7 +42,7 @@ export interface Content {
   /** Or the term. */
   readonly ballot: string | undefined;
   readonly slot: string | undefined;
-  /** A checksum. */
+  /** A checksum, or a small number itself. */
   readonly value?: string | undefined;
   readonly commit?: number | undefined;
   /** A commit index that the follower adopts without checking its log. */

@@ -4,6 +4,7 @@
  * it, and appends that it lacks come after it.
  */
 
+import { sum } from '#packages/core/sum';
 import type { Budget } from './budget.ts';
 import { asList } from './effects.ts';
 import { none } from './elements.ts';
@@ -127,7 +128,7 @@ function infer(
     graph: graph.build(),
     findings: history.findings.kept,
     counts: history.findings.counts,
-    committed: history.isCommitted.reduce((sum, one) => sum + one, 0),
+    committed: sum(history.isCommitted),
     orders: {
       keys: unseen,
       writerOf: (version) => history.elements.writer[version] as number,

@@ -4,6 +4,7 @@
  * and real-time order add more if the model or an assumption about keys respects them.
  */
 
+import { sum } from '#packages/core/sum';
 import type { Budget } from './budget.ts';
 import { none } from './elements.ts';
 import { dependency, GraphBuilder } from './graph.ts';
@@ -141,7 +142,7 @@ function infer(
   const known = {
     findings: history.findings.kept,
     counts: history.findings.counts,
-    committed: history.isCommitted.reduce((sum, one) => sum + one, 0),
+    committed: sum(history.isCommitted),
     isCommitted: history.isCommitted,
     versions: history.elements.count,
     ambiguity: history.ambiguity,

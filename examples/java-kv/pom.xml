@@ -4,14 +4,13 @@
   <artifactId>java-kv</artifactId>
   <version>0</version>
   <properties>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.release>25</maven.compiler.release>
   </properties>
   <dependencies>
     <dependency>
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
-      <version>0.7</version>
+      <version>0.9</version>
     </dependency>
   </dependencies>
 </project>

@@ -11,7 +11,10 @@ from pysyncobj import SyncObj, SyncObjConf, SyncObjException, replicated
 
 class Store(SyncObj):
     def __init__(self, address, peers):
-        super().__init__(address, peers, SyncObjConf(connectionRetryTime=0.5))
+        # One batch holds any backlog. With several, PySyncObj 0.3.17 may never repair a
+        # follower's log: see pysyncobj-lost-backoff in docs/findings.md.
+        conf = SyncObjConf(connectionRetryTime=0.5, appendEntriesBatchSizeBytes=2**30)
+        super().__init__(address, peers, conf)
         self.values = {}
 
     @replicated

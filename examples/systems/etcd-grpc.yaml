@@ -1,4 +1,4 @@
-# An installed etcd, over gRPC: `npm install protobufjs`, then `dissent test ./etcd-grpc.yaml --nemesis partition,kill`.
+# An installed etcd, over gRPC: `dissent test ./etcd-grpc.yaml --nemesis partition,kill`.
 name: etcd-grpc
 server: { program: etcd, minimumVersion: '3.4' }
 addresses: http-proxy

@@ -2,7 +2,7 @@
 name: kv-docker
 engine: docker                                # kills and pauses go through it
 command: >-
-  docker run --rm --name {container} --network host -v ./kv-server.js:/kv-server.js:ro -v {dir}:/data node:24-alpine
+  docker run --rm --name {container} --network host -v ./kv-server.js:/kv-server.js:ro -v {dir}:/data node:26-alpine
   node /kv-server.js --name={node} --data=/data --host={client.host} --port={client.port} --peer-port={peer.port} {peers}
 peers: --peer={node}={host}:{port}
 files: [kv-server.js]

@@ -61,6 +61,8 @@ export class StrikeLog {
   readonly #clock: Pick<Clock, 'nowNs'>;
   readonly #rolesOf: (nodes: readonly Node[]) => Roles;
   readonly #strikes = new Map<string, Open[]>();
+  /** The links that are cut now, by owner. */
+  readonly #cuts = new Map<string, readonly Link[]>();
   /** The recording wrapper of the world. */
   readonly world: World;
 
@@ -90,6 +92,32 @@ export class StrikeLog {
     return (this.#strikes.get(owner) ?? [])
       .filter(({ kind, endNs }) => kind === 'stopping' && endNs === Infinity)
       .map(({ node }) => node);
+  }
+
+  /**
+   * Whether the node can now exchange messages with a quorum of nodes that run, under the faults of
+   * all owners together.
+   */
+  reachesQuorum(node: Node): boolean {
+    const { nodes } = this.#world;
+    const unreached = [...this.#strikes.values()]
+      .flat()
+      .filter(({ kind, endNs }) => (kind === 'killed' || kind === 'paused') && endNs === Infinity)
+      .map((strike) => ({ from: node, to: strike.node }));
+    if (unreached.some(({ to }) => to === node)) return false;
+    const links = [...unreached, ...[...this.#cuts.values()].flat()];
+    return !cutOff(nodes, links, this.#rolesOf(nodes)).includes(node);
+  }
+
+  #cut(owner: string, links: readonly Link[]): void {
+    const { nodes } = this.#world;
+    this.#cuts.set(owner, [...(this.#cuts.get(owner) ?? []), ...links]);
+    this.#begin(owner, 'cut', cutOff(nodes, links, this.#rolesOf(nodes)));
+  }
+
+  #heal(owner: string): void {
+    this.#cuts.delete(owner);
+    this.#end(owner, 'cut');
   }
 
   async #shutDown(owner: string, node: Node, terminate: () => Promise<string>): Promise<string> {
@@ -145,14 +173,12 @@ export class StrikeLog {
       disks: world.disks,
       links: {
         cut: (owner, cut, style) =>
-          after(links.cut(owner, cut, style), () =>
-            this.#begin(owner, 'cut', cutOff(world.nodes, cut, this.#rolesOf(world.nodes))),
-          ),
+          after(links.cut(owner, cut, style), () => this.#cut(owner, cut)),
         degrade: (owner, those, quality) => links.degrade(owner, those, quality),
         hold: links.hold,
         filter: links.filter,
         reset: (those) => links.reset(those),
-        heal: (owner) => after(links.heal(owner), () => this.#end(owner, 'cut')),
+        heal: (owner) => after(links.heal(owner), () => this.#heal(owner)),
       },
       clients: {
         cut: (owner, nodes, style) =>

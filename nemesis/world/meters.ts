@@ -13,6 +13,14 @@ export class Bypassed extends Error {
   }
 }
 
+/** What is known of a real program's sleeps and timeouts. */
+export interface TimerReading {
+  /** The timed waits that have run at the rate of a drift. A long wait counts several times. */
+  readonly driftedWaits: number;
+  /** Why some of its timers ignore a drift, as a clause about the node. */
+  readonly whyTrueTime?: string | undefined;
+}
+
 export interface DiskReading extends DiskEffects {
   /** Whether the node has changed anything on it since `World.disks.settle`. */
   readonly isWritten: boolean;
@@ -35,6 +43,8 @@ export interface Meters {
   clockReads?(node: Node, clock: 'wall' | 'any'): number | undefined;
   /** Where reads cannot be counted: whether the node has ever read its skewed clock. */
   hasReadClock?(node: Node): Promise<boolean | undefined>;
+  /** Undefined for a node whose timers Dissent itself runs. */
+  timers?(node: Node): TimerReading | undefined;
   disk?(node: Node): Promise<DiskReading | undefined>;
   /** In a simulation: whether the user's program has written to the node's disk in this test. */
   readonly hasStored?: (node: Node) => boolean;

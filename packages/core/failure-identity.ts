@@ -12,7 +12,7 @@ export interface FailureIdentity {
   readonly rule: string;
   /** What a checker found. */
   readonly anomaly?: string;
-  /** The source line of a crash, such as `log.rs:88`. */
+  /** The source line of a crash or an assertion, such as `log.rs:88`. */
   readonly place?: string;
   readonly signature: string;
 }
@@ -48,16 +48,23 @@ export function crashIdentity(message: string): FailureIdentity {
   return { ...ruleIdentity('crash', message), ...(place !== undefined && { place }) };
 }
 
+/** Like a crash, an assertion whose message has values ends with its place. */
+export const assertionIdentity = (message: string): FailureIdentity => ({
+  ...crashIdentity(message),
+  ...ruleIdentity('assertion', message),
+});
+
 /** For readers of stored results. The symptoms of a run have their identity already. */
 export function parseSignature(signature: string): FailureIdentity {
   const [, checker, anomaly = ''] = /^checker (.+?):(?: |$)(.*)$/s.exec(signature) ?? [];
   if (checker !== undefined) return { ...anomalyIdentity(checker, anomaly), signature };
   const [, label, rule = ''] = /^(\w+): ?(.*)$/s.exec(signature) ?? [];
   if (label === 'crash') return { ...crashIdentity(rule), signature };
+  if (label === 'assertion') return { ...assertionIdentity(rule), signature };
   // A variant, as in `I26 promise-respected (defeated candidate)`, is no part of the rule.
   const [, invariant] = /^invariant: (I\d+ \S+) \(/.exec(signature) ?? [];
   if (invariant !== undefined) return { detector: 'invariant', rule: invariant, signature };
-  const isKnown = label === 'assertion' || label === 'invariant' || label === 'liveness';
+  const isKnown = label === 'invariant' || label === 'liveness';
   return { detector: isKnown ? label : 'unknown', rule, signature };
 }
 

@@ -7,10 +7,10 @@ import { readFileSync } from 'node:fs';
 import { BadInput } from './errors.ts';
 
 /**
- * Incremented when an older version can no longer read what this one writes. Documents without the
- * field have format 1.
+ * Incremented when a stored field changes its meaning or goes. `src/run/folder/migrate` converts
+ * lower formats.
  */
-export const formatVersion = 1;
+export const formatVersion = 2;
 
 function packageVersion(): string {
   const text = readFileSync(new URL(import.meta.resolve('dissent/package.json')), 'utf8');

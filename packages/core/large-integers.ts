@@ -7,7 +7,7 @@ export interface RawNumber {
   readonly rawJSON: string;
 }
 
-/** Node 24 has source text access; TypeScript's library does not declare it yet. */
+/** Node has source text access; TypeScript's library does not declare it yet. */
 export const sourceJson = JSON as unknown as {
   parse(
     text: string,

@@ -1,6 +1,5 @@
 /** The paths of `logs.files`, in whose last part `*` stands for any text. */
 
-// Early releases of Node 20 lack matchesGlob, and must load far enough to report their age.
 import { basename, dirname, posix } from 'node:path';
 
 /** Rotation may compress a file. */

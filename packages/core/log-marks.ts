@@ -16,7 +16,7 @@ export const whileStopping = (line: string): string =>
     ? `${stoppingMark}\n${line}`
     : line;
 
-/** They enclose the output of a step in which old glue has also cleaned up a crashed node. */
+/** In stored logs, these lines enclose output that may come from the cleanup of a crashed node. */
 export const cleanupMarks = {
   begin: 'dissent: a starting node or its crashed incarnation printed:',
   end: 'dissent: end of that step',

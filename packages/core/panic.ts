@@ -12,8 +12,6 @@ export interface Panic {
   readonly to: number;
   /** With the place of the application's innermost frame. */
   readonly message: string;
-  /** With the place that raised it, which may be in a library. */
-  readonly asRaised?: string;
 }
 
 /** A line of a stack trace of Rust, Java, Node, Python or Go. */
@@ -45,7 +43,6 @@ const rust: Parser = (lines, from) => {
   return {
     to,
     message: placed(text, applicationPlace(lines, from, place)),
-    asRaised: placed(text, place),
   };
 };
 
@@ -71,9 +68,8 @@ const python: Parser = (lines, from) => {
   });
   const message = lines[to];
   if (!message) return undefined;
-  const raisedAt = frames.at(-1)?.place;
-  const place = frames.findLast(({ isOwn }) => isOwn)?.place ?? raisedAt;
-  return { to, message: placed(message, place), asRaised: placed(message, raisedAt) };
+  const place = frames.findLast(({ isOwn }) => isOwn)?.place ?? frames.at(-1)?.place;
+  return { to, message: placed(message, place) };
 };
 
 /** With the first frame outside the JDK, and the root cause. */

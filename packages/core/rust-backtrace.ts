@@ -48,6 +48,10 @@ function framesAfter(lines: readonly string[], from: number): Frame[] {
   return frames;
 }
 
+/** `<a::Log>::append::<u8>` and `<a::Log as Store>::append::{closure#0}` are `a::Log::append`. */
+const functionOf = ({ name }: Frame): string =>
+  name.replace(/^<(.*?)(?: as .*)?>(?=::\w)/, '$1').replace(/::\{.*|::<(?!impl ).*|\s/g, '');
+
 const fileAndLine = (place: string): string => place.slice(place.lastIndexOf('/') + 1);
 
 /**
@@ -62,5 +66,5 @@ export function applicationPlace(lines: readonly string[], from: number, raisedA
   const inner = isDependency(raisedAt) ? raisedAt : first?.place;
   if (own !== undefined) return inner && inner !== own ? `${own}, in ${fileAndLine(inner)}` : own;
   if (inner !== undefined || first === undefined) return inner ?? raisedAt;
-  return `${first.name.replace(/^<| as .*>|::\{.*|\s/g, '')}, in ${fileAndLine(raisedAt)}`;
+  return `${functionOf(first)}, in ${fileAndLine(raisedAt)}`;
 }

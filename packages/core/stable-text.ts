@@ -35,15 +35,14 @@ const errorCode = new RegExp(
 const errorFields =
   /\b(?:(?:kind|code|errno|error|source|cause|reason): -?\w+|(?:kind|code|error|reason|message|msg): "[^"{}\\]*")/g;
 
-const hasDigit = (word: string): boolean => /\d/.test(word);
-const isValue = (word: string): boolean => hasDigit(word.replace(namesWithDigits, ''));
+const isValue = (word: string): boolean => /\d/.test(word.replace(namesWithDigits, ''));
 
 /** A value may be a node, a key, an index, an address or a time. A list of them has any length. */
-const withoutValues = (text: string, isErased: (word: string) => boolean): string =>
+const withoutValues = (text: string): string =>
   text
     .replace(dateWords, '0')
     .replace(/\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, '0')
-    .replace(/[\wµ]+/g, (word) => (isErased(word) ? 'N' : word))
+    .replace(/[\wµ]+/g, (word) => (isValue(word) ? 'N' : word))
     .replace(/"N"|(?<!\w)-N\b/g, 'N')
     .replace(/\bN(?:[-+.,:/ ]+N\b)+/g, 'N');
 
@@ -55,9 +54,12 @@ const outside = (pattern: RegExp, text: string, change: (part: string) => string
     .join('');
 
 /** Where the place identifies the bug, a dumped structure only varies. */
-const withoutDump = (text: string, kept: (dump: string) => readonly string[]): string =>
+const withoutDump = (text: string): string =>
   sourcePlace.test(text) || text.includes(', ...}')
-    ? text.replace(/(?<=.)\{.*\}/, (dump) => `{${[...new Set(kept(dump)), '...'].join(', ')}}`)
+    ? text.replace(
+        /(?<=.)\{.*\}/,
+        (dump) => `{${[...new Set(dump.match(errorFields)), '...'].join(', ')}}`,
+      )
     : text;
 
 /** The other fields of a structured log line describe the occasion. */
@@ -75,10 +77,6 @@ function callerOf(line: string): string | undefined {
   return [...fields].flatMap(([, text = '']) => sourcePlacesIn(`${text}:${number ?? ''}`))[0];
 }
 
-/** The signature as 0.8.0 wrote it. */
-export const withoutCaller = (signature: string): string =>
-  signature.replace(/ \(logged at \S+\)$/, '');
-
 /**
  * Text that a terminal prints unchanged, and that a file of known failures can hold: there, `#` and
  * `|` end a signature.
@@ -93,26 +91,17 @@ export function stableText(text: string): string {
   const message = asLine(messageOf(line))
     .replace(/(?<=^|[ "'(=])(?:file:\/\/)?\/(?:[^ /"'()]+\/)+/g, '')
     .replace(/, left: .*, right: .*(?= \((?:\S+, in )?\S+:\d+\)$)/, '');
-  const brief = withoutDump(message, (dump) => dump.match(errorFields) ?? []);
-  const stable = (part: string) => outside(errorCode, part, (rest) => withoutValues(rest, isValue));
+  const brief = withoutDump(message);
+  const stable = (part: string) => outside(errorCode, part, withoutValues);
   const caller = messageOf(line) === line ? undefined : callerOf(line);
   return outside(sourcePlace, brief, stable).trim() + (caller ? ` (logged at ${caller})` : '');
-}
-
-/** The signature as 0.4.0 wrote it: without error codes, error kinds and names with digits. */
-export function coarseSignature(signature: string): string {
-  const [, label, text] = /^(crash: |checker .+?: )(.*)$/.exec(withoutCaller(signature)) ?? [];
-  if (label === undefined || text === undefined) return signature;
-  const brief = withoutDump(text, () => []);
-  return label + outside(sourcePlace, brief, (part) => withoutValues(part, hasDigit));
 }
 
 /** Whether a crash is the recorded one, whose source line an edit may have moved. */
 export function isSameCrash(signature: string, recorded: string): boolean {
   const withoutLines = (text: string): string =>
     text.replace(/(?<=\.[a-z]+):\d+|(?<=\+)0x[\da-f]+$/g, '');
-  const forms = [signature, withoutCaller(signature), coarseSignature(signature)];
-  return forms.map(withoutLines).includes(withoutLines(recorded));
+  return withoutLines(signature) === withoutLines(recorded);
 }
 
 /** What the kernel, a shell or the simulator says about any crash. */

@@ -5,7 +5,7 @@ import { atRate, isTrueClock, type LinearClock, trueClock, unitRate } from './li
 import { ProcessVdso } from './patch.ts';
 import { eventually, isAlive } from './proc.ts';
 import type { Clocks } from './state.ts';
-import { isQuiescent, programCounters } from './stillness.ts';
+import { isQuiescent, programCounters } from './threads.ts';
 import { descendantsOf, treeOf } from './tree.ts';
 
 /** How long all threads may take to stop after SIGSTOP. */

@@ -20,7 +20,7 @@ import {
   nextSequence,
   stateBytes,
 } from './state.ts';
-import { findVdso, parseVdso } from './vdso.ts';
+import { findVdso, type Mapping, parseVdso } from './vdso.ts';
 
 /** The addresses that a patch writes to. */
 interface Site {
@@ -46,10 +46,13 @@ function jump(from: number, to: number): Buffer {
 const skipEndbr = (image: Buffer, offset: number): number =>
   image.readUInt32BE(offset) === 0xf30f1efa ? offset + 4 : offset;
 
+const codeOffsetIn = (vdsoBytes: number): number =>
+  Math.floor((vdsoBytes - blob.code.length) / alignment) * alignment;
+
 /** Throws an Error saying why the vDSO cannot be patched. */
 export function siteIn(image: Buffer, start: number): Site {
   const { functions, endOffset } = parseVdso(image);
-  const codeOffset = Math.floor((image.length - blob.code.length) / alignment) * alignment;
+  const codeOffset = codeOffsetIn(image.length);
   if (codeOffset < endOffset) {
     throw new Error(
       `its vDSO has ${image.length - endOffset} unused bytes, and ${blob.code.length} are needed`,
@@ -70,10 +73,21 @@ export function siteIn(image: Buffer, start: number): Site {
   return { code, jumps };
 }
 
-/** A copy of this kernel's vDSO, patched with these clocks. Throws if it cannot be patched. */
-export function patchedImage(lines: Clocks): Buffer {
+function ownVdso(): Mapping {
   const mapping = findVdso(mapsOf(process.pid));
   if (mapping === undefined) throw new Error('this process has no vDSO');
+  return mapping;
+}
+
+/** Where a patch keeps its state in this kernel's vDSO, in bytes from the start. */
+export function stateOffset(): number {
+  const { start, end } = ownVdso();
+  return codeOffsetIn(end - start) + blob.state;
+}
+
+/** A copy of this kernel's vDSO, patched with these clocks. Throws if it cannot be patched. */
+export function patchedImage(lines: Clocks): Buffer {
+  const mapping = ownVdso();
   using memory = new Memory(process.pid, 'r');
   const image = memory.read(mapping.start, mapping.end - mapping.start);
   const { code, jumps } = siteIn(image, 0);

@@ -16,13 +16,13 @@ import { join } from 'node:path';
 import { Elf64_Ehdr, Elf64_Shdr } from '../struct-layout/elf.ts';
 import { preloadLibrary } from './blob/built-preload.ts';
 import { mapsOf } from './memory.ts';
-import { patchedImage } from './patch.ts';
+import { patchedImage, stateOffset } from './patch.ts';
 import { isAlive } from './proc.ts';
 import type { Clocks } from './state.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-const libraryName = 'libprocess-clock.so';
+export const libraryName = 'libprocess-clock.so';
 
 /** Readable by all, whatever the umask: the program may run as another user. */
 function publish(path: string, bytes: Buffer): void {
@@ -54,6 +54,7 @@ export class Preload {
       ...env,
       LD_PRELOAD: joined('LD_PRELOAD', this.#library),
       PROCESS_CLOCK_IMAGE: this.#image,
+      PROCESS_CLOCK_STATE: String(stateOffset()),
       // AddressSanitizer refuses to start after another library.
       ASAN_OPTIONS: joined('ASAN_OPTIONS', 'verify_asan_link_order=0'),
     };
@@ -82,8 +83,8 @@ function sectionNames(path: string): string {
   }
 }
 
-/** Go's runtime passes only relative time-outs to the kernel. */
-const isGo = (pid: number): boolean =>
+/** Go's runtime passes only relative time-outs to the kernel. Throws if the process has exited. */
+export const isGo = (pid: number): boolean =>
   /\.gopclntab|\.go\.buildinfo/.test(sectionNames(`/proc/${pid}/exe`));
 
 /**

@@ -1,4 +1,4 @@
-/** Encodes and decodes `struct state` of `blob/clock.c`, the clock state in a patched process. */
+/** Encodes and decodes `struct state` of `blob/state.h`, the clock state in a patched process. */
 
 import { big64, struct, u8 } from '../struct-layout/struct.ts';
 import type { LinearClock } from './line.ts';

@@ -12,7 +12,7 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { allPids, hasProc, isStopped, type Stat, startTimeOf, statOf } from './proc.ts';
-import { isQuiescent } from './stillness.ts';
+import { isQuiescent } from './threads.ts';
 
 /** How long a pid that belongs to another program is assumed not to be reused, ms. */
 const foreignForMs = 1_000;

@@ -30,7 +30,8 @@ export const compilerFor = (arch: Architecture): string =>
   arch === process.arch ? 'gcc' : targets[arch].crossCompiler;
 
 const commonFlags = [
-  '-std=gnu11',
+  // C23, under the name that Debian's cross compiler also knows.
+  '-std=gnu2x',
   '-D_GNU_SOURCE',
   '-I.',
   '-Wall',

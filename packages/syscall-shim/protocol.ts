@@ -51,6 +51,8 @@ export const command = {
   mapZeros: 23,
   /** For how many round trips the CPU traps `cpuid`, if it can. */
   trapCpuid: 24,
+  /** From now on, the CPU traps reads of its counter. */
+  trapCounter: 25,
   /** The thread to step or 0, and whether to stop before output. */
   configureStops: 31,
 
@@ -145,6 +147,8 @@ export const event = {
   legacyCall: -6,
   /** The address of the breakpoint at which the thread is delayed. */
   lineStall: -7,
+  /** The address of a system call that traps often, and that of its entry in `directCalls`. */
+  hotCall: -8,
 } as const;
 
 /** 32-bit words that say what calls on a descriptor would do, so that they need no round trip. */
@@ -190,8 +194,11 @@ export const hint = {
 /** Becomes EINTR, unless the signal's handler has SA_RESTART. */
 export const result = { restart: -512 } as const;
 
-/** The program has all addresses below the shim. */
+/** The program has all addresses from `program` up to the shim. */
 export const address = {
+  /** The table through which rewritten system calls enter the shim. */
+  directCalls: 0x1_0000,
+  program: 0x1_1000,
   shim: 0x7000_0000_0000,
   hints: 0x7001_0000_0000,
   vdso: 0x7001_0000_1000,
@@ -204,6 +211,8 @@ export const limit = {
   messageBytes: 2 ** 21,
   /** In one address space. */
   threads: 4096,
+  /** The most system call instructions that are rewritten in one address space. */
+  directCalls: 128,
   /** Higher descriptors have no forecast. */
   hints: 1024,
   /** The most that predicted calls may queue for one round trip. */

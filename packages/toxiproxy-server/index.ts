@@ -7,7 +7,7 @@
  *   toxics do not resample it.
  * - `reset_peer` resets exactly the connections that it affects, including existing ones.
  * - Removing a `timeout` toxic closes exactly the connections that it affected.
- * - `bandwidth` with rate 0 also holds back the end of the stream, like an unplugged cable.
+ * - `bandwidth` with rate 0 holds back the data and the end of the stream, like an unplugged cable.
  * - `bandwidth` toxics with the same `shared-...` name share their rate across connections and
  *   proxies.
  * - Changing toxics never waits for a peer, so it cannot deadlock on one that does not read.

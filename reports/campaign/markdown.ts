@@ -5,15 +5,14 @@ import { campaignSheet } from './sheet.ts';
 import type { CampaignReportData } from './types.ts';
 
 /** GitHub rejects job summaries over 1 MiB, and longer lists go unread. */
-const shown = { failures: 20, reasons: 2 };
+const shownMax = 20;
 const signs = { true: '✅', false: '❌', unknown: '❔' };
 
 export function campaignMarkdown(data: CampaignReportData): string {
-  const failures = data.failures
-    .slice(0, shown.failures)
-    .map((one) => ({ ...one, report: '', reasons: one.reasons.slice(0, shown.reasons) }));
-  const failuresLeft = data.failuresLeft + data.failures.length - failures.length;
-  const sheet = campaignSheet({ ...data, failures, failuresLeft, counters: [] }, shown.failures);
+  // A job summary has no files to link to.
+  const bugs = data.bugs.map((bug) => ({ ...bug, report: '' }));
+  const failures = data.failures.map((failure) => ({ ...failure, report: '' }));
+  const sheet = campaignSheet({ ...data, bugs, failures, counters: [] }, shownMax);
   return sheetMarkdown({
     ...sheet,
     word: `${signs[`${data.valid}`]} ${sheet.word}`,

@@ -4,8 +4,8 @@ import { hitRoleName, hitRoles } from '#packages/core/metrics/coverage';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { capital, errorNote, spreadInWords } from '../compare/text.ts';
 import { type Cell, type Section, type Span, tableSection } from '../curves/sheet.ts';
-import { duration, listed, percent, plural } from '../kit/text.ts';
-import { contestSentence, outcomeWords, signTestText } from './text.ts';
+import { listed, percent, plural } from '../kit/text.ts';
+import { outcomeWords } from './text.ts';
 import type {
   CampaignReportData,
   DowntimeRow,
@@ -17,77 +17,72 @@ import type {
 export const lookOf = (outcome: Outcome): Span['look'] =>
   outcome === 'valid' ? undefined : outcome === 'violation' ? 'bad' : 'unsure';
 
-const undecided = {
-  'within-noise': 'not significant',
-  'too-few': 'too few samples',
-  'not-ranked': 'not ranked',
-};
+/** The chart has this many faults, and a table among the details has the others. */
+const chartedMax = 12;
 
-/** One bar for each fault and system. */
-export function downtimeSections({ downtime, contest, systems }: CampaignReportData): Section[] {
-  const meansOf = (row: DowntimeRow): number[] =>
-    Object.values(row.systems).map(({ mean }) => mean);
-  const most = Math.max(0, ...downtime.flatMap(meansOf));
-  const harmless = downtime.filter((row) => Math.max(...meansOf(row)) === 0);
-  const cell = ({ kind, systems: means }: DowntimeRow, system: string): Cell => {
-    const own = means[system];
+const mostOf = ({ systems }: DowntimeRow): number =>
+  Math.max(...Object.values(systems).map(({ mean }) => mean));
+
+function markOf({ verdict, isSaturated }: DowntimeRow, system: string, isAlone: boolean): string {
+  if (verdict.kind === 'larger-than-noise') return verdict.better === system ? ' *' : '';
+  const isUnranked = verdict.kind === 'not-ranked' || verdict.kind === 'unlike-hits';
+  return isSaturated || (isUnranked && !isAlone) ? ' †' : '';
+}
+
+/** A table with one bar for each fault and system. */
+function downtimeTable(section: Section, rows: readonly DowntimeRow[], data: CampaignReportData) {
+  const { downtime, systems } = data;
+  const most = Math.max(0, ...downtime.map(mostOf));
+  const isAlone = systems.length === 1;
+  const cell = (row: DowntimeRow, system: string): Cell => {
+    const own = row.systems[system];
     if (own === undefined) return '–';
-    const isBetter = contest.some(
-      (row) => row.kind === kind && row.verdict === 'more-than-noise' && row.less === system,
-    );
-    const text = `${inWords('lostMs', Math.round(own.mean))}${isBetter ? ' *' : ''}`;
+    const text = inWords('lostMs', Math.round(own.mean)) + markOf(row, system, isAlone);
     return { text, note: plural(own.injections, 'injection'), bar: { ...own, most } };
   };
+  const marked = rows.filter((row) => markOf(row, '', isAlone) !== '');
+  const reasons = new Set(marked.map(({ verdict }) => `†\u00a0${verdict.sentence}`));
+  return tableSection(
+    { ...section, notes: [[...(section.notes ?? []), ...reasons].join(' ')].filter(Boolean) },
+    ['fault', ...systems],
+    rows.map((row) => [capital(row.title), ...systems.map((system) => cell(row, system))]),
+  );
+}
+
+const harmfulIn = ({ downtime }: CampaignReportData): DowntimeRow[] =>
+  downtime.filter((row) => mostOf(row) > 0);
+
+export function downtimeSections(data: CampaignReportData): Section[] {
+  const { downtime, systems } = data;
+  const harmful = harmfulIn(data);
+  const harmless = new Set(downtime.map(({ kind }) => kind)).difference(
+    new Set(harmful.map(({ kind }) => kind)),
+  );
   const section = {
     id: 'downtime',
     title: 'Mean downtime per fault',
-    findings:
-      harmless.length === 0
-        ? []
-        : [`No downtime under ${listed(harmless.map(({ kind }) => kind))}.`],
+    findings: harmless.size === 0 ? [] : [`No downtime under ${listed([...harmless])}.`],
     notes: [
-      `Of real runs with one fault at a time: the downtime of all operations, of reads or of writes, whichever is longest.${systems.length > 1 ? ' *\u00a0Significantly less in the paired injections.' : ''}`,
+      `Real runs with one fault at a time; the downtime of reads or writes, whichever is longer.${systems.length > 1 ? ' *\u00a0Significantly less.' : ''}`,
     ],
   };
-  const rows = downtime
-    .filter((row) => !harmless.includes(row))
-    .map((row) => [row.kind, ...systems.map((system) => cell(row, system))]);
-  return downtime.length > 0 && rows.length === 0
+  return downtime.length > 0 && harmful.length === 0
     ? [section]
-    : tableSection(section, ['fault', ...systems], rows);
+    : downtimeTable(section, harmful.slice(0, chartedMax), data);
 }
 
-export function contestSections({ contest, systems, differences }: CampaignReportData): Section[] {
-  const [all] = contest;
-  if (all === undefined) return [];
-  // The report's downtime is the longest of three, and has its own test.
-  const others = differences.filter(({ metric }) => metric !== 'lostMs');
-  const notes = [
-    'Totals over the faults that took effect in every system. Each is a paired sample, and a difference is significant if a sign test gives p ≤ 0.05.',
-    ...(others.length === 0 ? [`No other metric differs significantly. ${errorNote}`] : []),
-  ];
+export function differenceSections(data: CampaignReportData): Section[] {
+  const { systems, differences } = data;
   return [
-    ...tableSection(
-      {
-        id: 'contest',
-        title: 'Total downtime of the paired injections',
-        findings: [contestSentence(all, systems)],
-        notes,
-      },
-      ['fault', ...systems, 'significant?'],
-      contest.map((row) => [
-        row.kind ?? 'all faults',
-        ...systems.map((name) => duration(row.lostMs[name] ?? 0)),
-        {
-          text: row.verdict === 'more-than-noise' ? `${row.less} had less` : undecided[row.verdict],
-          note: signTestText(row),
-        },
-      ]),
+    ...downtimeTable(
+      { title: 'Mean downtime of the milder faults' },
+      harmfulIn(data).slice(chartedMax),
+      data,
     ),
     ...tableSection(
-      { title: 'Other metrics that differ significantly', notes: [errorNote] },
+      { id: 'differences', title: 'Metrics that differ significantly', notes: [errorNote] },
       ['metric: median and range', ...systems],
-      others.map((row) => [
+      differences.map((row) => [
         `${capital(row.title)}: ${metricWords[row.metric].name}`,
         ...systems.map((name) => spreadInWords(row, row.values[name])),
       ]),
@@ -141,8 +136,8 @@ export const impactSections = ({ impacts }: CampaignReportData): Section[] =>
       notes: metrics.map(([metric, head]) => `${capital(head)}: ${metricWords[metric].definition}`),
     },
     ['fault', 'system', 'took effect', ...metrics.map(([, head]) => head)],
-    impacts.map(({ kind, system, tookEffect, skipped, failed, figures }) => [
-      kind,
+    impacts.map(({ title, system, tookEffect, skipped, failed, figures }) => [
+      capital(title),
       system,
       { text: String(tookEffect), note: skipped + failed > 0 ? `${skipped + failed} did not` : '' },
       ...metrics.map(([metric]) => spread(figures[metric], metric)),

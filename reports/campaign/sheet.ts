@@ -3,12 +3,15 @@
  * suffers from which fault. The rest is collapsed.
  */
 
+import { bugEvidence, bugFacts, bugHeading, isFailing, replayCommand } from '../bugs/text.ts';
+import type { Bug } from '../bugs/types.ts';
 import { type Card, type Section, type Sheet, tableSection } from '../curves/sheet.ts';
-import { counterSections, featureSections } from '../hunt/coverage-sections.ts';
+import { counterSections } from '../hunt/coverage-sections.ts';
+import { signatureSections } from '../hunt/html.ts';
 import { worldInWords } from '../kit/setup-text.ts';
-import { duration, grouped, plural } from '../kit/text.ts';
+import { duration, grouped, plural, printableLines } from '../kit/text.ts';
 import {
-  contestSections,
+  differenceSections,
   downtimeSections,
   groupSections,
   impactSections,
@@ -16,36 +19,59 @@ import {
   runSections,
   targetSections,
 } from './real-sections.ts';
-import { replaySentences, stillFailing } from './replays.ts';
 import {
   campaignNotes,
   campaignSentence,
   campaignTotals,
   campaignWord,
-  isFailure,
+  doubtsIn,
   outcomeWords,
 } from './text.ts';
 import { changeSentence, isRegression, trendSections, trendSentences } from './trend.ts';
-import type { CampaignReportData } from './types.ts';
+import type { CampaignFailure, CampaignReportData } from './types.ts';
 
-function failureSections({ failures, failuresLeft }: CampaignReportData, open: number): Section[] {
-  const cards = failures.map(
-    ({ outcome, world, system, group, seed, reasons, report, replay }): Card => ({
-      title: `${outcomeWords[outcome]}: ${system}, ${group}, seed ${seed} (${worldInWords(world)})`,
-      look: lookOf(outcome),
-      lines: [...reasons, ...(report ? [{ text: 'Report', path: report }] : [])],
-      command: replay,
-    }),
-  );
+/** More cards would only make the report large. */
+const cardsMax = 100;
+
+const looks = { open: 'bad', known: 'unsure', fixed: undefined, gone: undefined } as const;
+
+const bugCard = (bug: Bug): Card => ({
+  title: bugHeading(bug),
+  look: looks[bug.state],
+  evidence: bugEvidence(bug),
+  lines: [...bugFacts(bug), ...(bug.report ? [{ text: 'Report', path: bug.report }] : [])],
+  command: replayCommand(bug),
+});
+
+const doubtCard = (doubt: CampaignFailure): Card => {
+  const { outcome, world, system, group, seed, reasons, report, replay } = doubt;
+  return {
+    title: `${outcomeWords[outcome]}: ${system}, ${group}, seed ${seed} (${worldInWords(world)})`,
+    look: lookOf(outcome),
+    lines: [
+      ...reasons.flatMap(printableLines),
+      ...(report ? [{ text: 'Report', path: report }] : []),
+    ],
+    command: replay,
+  };
+};
+
+/** The first `open` cards, and a collapsed section with the others. */
+function cardSections(
+  section: Section,
+  noun: string,
+  cards: readonly Card[],
+  open: number,
+): Section[] {
+  const rest = cards.slice(open, cardsMax);
   const findings =
-    failuresLeft === 0 ? [] : [`${grouped(failuresLeft)} more are in campaign.json.`];
-  const rest = cards.slice(open);
-  const title = failures.some(isFailure) ? 'Failures' : 'Inconclusive results';
-  const more = failures.slice(open).some(isFailure) ? 'more failure' : 'more inconclusive result';
+    cards.length > open
+      ? [`${plural(cards.length - open, `more ${noun} is`, `more ${noun}s are`)} not shown here.`]
+      : [];
   return [
-    { id: 'failures', title, findings, cards: cards.slice(0, open) },
-    { title: plural(rest.length, more), cards: rest, isDetail: true },
-  ].filter((section) => section.cards.length > 0);
+    { ...section, findings, cards: cards.slice(0, open) },
+    { title: plural(rest.length, `more ${noun}`), cards: rest, isDetail: true },
+  ].filter(({ cards: own }) => own.length > 0);
 }
 
 const huntSections = ({ hunts, counters, systems }: CampaignReportData): Section[] => [
@@ -61,12 +87,6 @@ const huntSections = ({ hunts, counters, systems }: CampaignReportData): Section
       String(undecided),
       { text: String(failures), look: failures > 0 ? 'bad' : undefined },
     ]),
-  ),
-  ...featureSections(
-    hunts.flatMap(({ system, curves = [] }) =>
-      curves.map((points) => ({ system: systems.indexOf(system), points })),
-    ),
-    systems,
   ),
   ...counterSections(counters, systems),
 ];
@@ -90,16 +110,17 @@ function totalsSection(data: CampaignReportData): Section {
   };
 }
 
-/** `openFailures`: how many failures are not collapsed. */
+/** `openFailures`: how many bugs, and how many inconclusive results, are not collapsed. */
 export function campaignSheet(data: CampaignReportData, openFailures = 2): Sheet {
   const regression = data.trend.changes.find(isRegression);
   const headline =
-    regression && data.valid !== false && stillFailing(data) === 0
+    regression && data.valid !== false && !data.bugs.some(isFailing)
       ? changeSentence(regression)
       : campaignSentence(data);
   const details = [
+    signatureSections,
     trendSections,
-    contestSections,
+    differenceSections,
     groupSections,
     impactSections,
     huntSections,
@@ -116,12 +137,22 @@ export function campaignSheet(data: CampaignReportData, openFailures = 2): Sheet
     warnings: [],
     findings: [
       campaignSentence(data),
-      ...replaySentences(data),
       ...trendSentences(data.trend, data.totals.runs > 0),
       ...campaignNotes(data),
     ].filter((sentence) => sentence !== headline),
     sections: [
-      ...failureSections(data, openFailures),
+      ...cardSections(
+        { id: 'failures', title: 'Bugs' },
+        'bug',
+        data.bugs.map(bugCard),
+        openFailures,
+      ),
+      ...cardSections(
+        { id: 'inconclusive', title: 'Inconclusive results' },
+        'inconclusive result',
+        doubtsIn(data).map(doubtCard),
+        openFailures,
+      ),
       ...downtimeSections(data),
       totalsSection(data),
       ...details,

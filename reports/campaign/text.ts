@@ -1,6 +1,8 @@
 /** A campaign as text: what ran, what failed, and which system had less downtime. */
 
-import { entryLines, nearMatchLines } from '../hunt/entries.ts';
+import { bugCounts, bugHeading, bugLines, countsSentence, isFailing } from '../bugs/text.ts';
+import { isSignificant, meanInWords } from '../compare/text.ts';
+import { nearMatchLines } from '../hunt/entries.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
 import {
   duration,
@@ -12,9 +14,8 @@ import {
   printableLines,
   shorten,
 } from '../kit/text.ts';
-import { replaySentences, stillFailing, stillOpen, undecidedRepros } from './replays.ts';
 import { trendSentences } from './trend.ts';
-import type { CampaignFailure, CampaignReportData, ContestRow, Outcome } from './types.ts';
+import type { CampaignFailure, CampaignReportData, Outcome } from './types.ts';
 
 export const outcomeWords: Readonly<Record<Outcome, string>> = {
   valid: 'valid',
@@ -53,29 +54,44 @@ function done({ totals, systems }: CampaignReportData): string {
   return `${parts.length === 0 ? 'nothing' : parts.join(' and ')} of ${listed(systems)}`;
 }
 
-export const isFailure = ({ outcome }: CampaignFailure): boolean =>
-  outcome === 'violation' || outcome === 'not-recovered';
+/** The causes of inconclusive results. Failures are shown as bugs. */
+export const doubtsIn = ({ failures }: CampaignReportData): CampaignFailure[] =>
+  failures.filter(({ outcome }) => outcome === 'unknown' || outcome === 'harness');
+
+/** Returns the verdict if bugs decide it. */
+function bugSentence(data: CampaignReportData): string | undefined {
+  const open = data.bugs.filter(({ state }) => state === 'open');
+  const failing = open.filter(isFailing);
+  if (failing.some(({ isSeen }) => isSeen)) {
+    const fresh = bugCounts(failing).new;
+    const some = fresh > 0 ? `, ${grouped(fresh)} of them new,` : '';
+    const count =
+      fresh === failing.length
+        ? plural(fresh, 'new bug')
+        : plural(failing.length, 'open bug') + some;
+    return `${count} in ${done(data)}.`;
+  }
+  const none = `No new failure in ${done(data)}, but`;
+  if (failing.length > 0)
+    return `${none} ${plural(failing.length, 'open bug still fails', 'open bugs still fail')}.`;
+  const undecided = open.filter(({ replay }) => Boolean(replay?.exitCode)).length;
+  return undecided > 0 ? `${none} ${plural(undecided, 'open bug')} may still fail.` : undefined;
+}
 
 /** The verdict in a sentence. */
 export function campaignSentence(data: CampaignReportData): string {
-  const count = data.failures.filter(isFailure).length;
-  const open = stillFailing(data);
-  const none = data.signatures.length + stillOpen(data) > 0 ? 'No new failure' : 'No failure';
-  const all = data.failuresLeft > 0 ? ' or more' : '';
-  if (count > 0) return `${plural(count, 'failure')}${all} in ${done(data)}.`;
-  if (open > 0)
-    return `${none} in ${done(data)}, but ${plural(open, 'earlier repro')} still ${open === 1 ? 'fails' : 'fail'}.`;
-  if (undecidedRepros(data) > 0)
-    return `${none} in ${done(data)}, but ${plural(undecidedRepros(data), 'earlier repro')} may still fail.`;
+  const ofBugs = bugSentence(data);
+  if (ofBugs !== undefined) return ofBugs;
+  const none = data.bugs.some(({ state }) => state !== 'fixed') ? 'No new failure' : 'No failure';
   if (data.totals.runs + data.totals.seeds === 0) return 'No test was run.';
-  const [doubt, ...others] = data.failures;
+  const [doubt, ...others] = doubtsIn(data);
   if (doubt !== undefined) {
     const { system, group, seed, reasons } = doubt;
     const which = `${system} (${group}, seed ${seed})`;
     const what =
       others.length === 0
         ? `a result of ${which} is inconclusive`
-        : `${data.failures.length + data.failuresLeft} results are inconclusive, such as that of ${which}`;
+        : `${1 + others.length + data.failuresLeft} results are inconclusive, such as that of ${which}`;
     return `${none} in ${done(data)}, but ${what}: ${firstLine(reasons[0] ?? '').replace(/[.:]$/, '')}.`;
   }
   // Early versions stored no reasons.
@@ -90,7 +106,8 @@ export function campaignSentence(data: CampaignReportData): string {
   if (notRun.length > 0 && exitCode !== 0 && !interrupted) {
     return `${none} in ${done(data)}, but there was no time for ${plural(notRun.length, 'part')} of the plan: increase --minutes.`;
   }
-  return `${none} in ${done(data)}.`;
+  const { fixed } = bugCounts(data.bugs);
+  return `${none} in ${done(data)}${fixed > 0 ? `, and ${plural(fixed, 'bug is', 'bugs are')} fixed` : ''}.`;
 }
 
 export const campaignWord = ({ exitCode, interrupted, valid }: CampaignReportData): string =>
@@ -146,11 +163,7 @@ export function campaignTotals(data: CampaignReportData): string[] {
 export function campaignNotes(data: CampaignReportData): string[] {
   const { shards, leftOut, interrupted } = data;
   return [
-    ...data.signatures.flatMap((row) =>
-      entryLines(row).map(
-        (line) => `${row.known === undefined ? 'New' : 'Known'} signature: ${line}`,
-      ),
-    ),
+    ...(data.bugs.length > 0 ? [countsSentence(data.bugs)] : []),
     ...nearMatchLines(data.signatures),
     ...(interrupted ? ['The campaign was interrupted, so these results are partial.'] : []),
     ...(shards.missing.length > 0 ? [missingShards(shards)] : []),
@@ -169,71 +182,76 @@ export function campaignNotes(data: CampaignReportData): string[] {
           `No run reached these assertions, so they were not tested: ${shorten(plain(data.neverReached.join('; ')), 1000)}.`,
         ]
       : []),
+    ...(data.saturatedRuns
+      ? [
+          `The host or Dissent was saturated in ${data.saturatedRuns} of ${plural(data.totals.runs, 'real run')}, whose downtime and latency are not ranked; use an idle machine, or lower --rate.`,
+        ]
+      : []),
     ...notRunNotes(data),
   ];
 }
 
-/** The sign test of a row: its counts and its p-value. */
-export const signTestText = ({
-  less,
-  lessOften,
-  moreOften,
-  ties,
-  chance,
-  verdict,
-}: ContestRow): string => {
-  if (verdict === 'not-ranked') return 'a system has failed runs';
-  const pairs = lessOften + moreOften;
-  const tied = ties === 0 ? '' : `, ${plural(ties, 'tie')}`;
-  if (pairs === 0) return `no difference in ${plural(ties, 'firing')}`;
-  const often = `${less} less in ${lessOften} of ${pairs}${tied}`;
-  if (verdict === 'too-few') return often;
-  return `${often}; probability by chance: ${chance < 0.001 ? 'below 0.1 %' : `${(chance * 100).toFixed(chance < 0.1 ? 1 : 0)} %`}`;
-};
+const differencesShown = 3;
 
-/** Which system had less total downtime, and whether that is significant. */
-export function contestSentence(row: ContestRow, systems: readonly string[]): string {
-  const what = row.kind === null ? 'over all faults' : `under ${row.kind}`;
-  const each = listed(systems.map((system) => `${system} ${duration(row.lostMs[system] ?? 0)}`));
-  const proof = `(${signTestText(row)})`;
-  const conclusion = {
-    'more-than-noise': `${row.less} had significantly less downtime`,
-    'within-noise': 'the difference is not statistically significant',
-    'too-few': 'too few pairs of faults for a significance test',
-    'not-ranked': 'not ranked',
-  }[row.verdict];
-  // Unlike a comparison, a campaign has no spare clients.
-  const caveat =
-    row.kind === null ? ' It includes the time for which all clients awaited a timeout.' : '';
-  return `Total downtime ${what}: ${each}; ${conclusion} ${proof}.${caveat}`;
+/** Which system had significantly less downtime under which fault. */
+function downtimeSentences({ downtime, differences, systems }: CampaignReportData): string[] {
+  if (systems.length < 2 || downtime.length === 0) return [];
+  const significant = differences.filter(isSignificant).filter(({ isMain }) => isMain);
+  if (significant.length === 0)
+    return [
+      'No difference in downtime is significant. Random faults rarely repeat, so rank systems with `dissent compare --nemesis standard`.',
+    ];
+  const more = significant.length - differencesShown;
+  return [
+    ...significant.slice(0, differencesShown).map((row) => {
+      const { better, worse } = row.verdict;
+      const means = `${meanInWords(row, better)} against ${meanInWords(row, worse)}`;
+      return plain(
+        `When ${row.title}, ${better} had significantly less downtime than ${worse}: ${means}.`,
+      );
+    }),
+    ...(more > 0 ? [`The report has ${plural(more, 'more difference')} in downtime.`] : []),
+  ];
 }
+
+export const doubtLines = ({
+  world,
+  system,
+  group,
+  seed,
+  outcome,
+  reasons,
+  replay,
+}: CampaignFailure): string[] => [
+  `- ${outcomeWords[outcome]}: ${world} ${system}, ${group}, seed ${seed}`,
+  ...reasons
+    .slice(0, 2)
+    .flatMap(printableLines)
+    .map((line) => `    ${line}`),
+  ...(replay === undefined ? [] : [`    replay: ${replay}`]),
+];
+
+const printedMax = 10;
 
 /** The end of a campaign, for a terminal. */
 export function campaignConsole(data: CampaignReportData): string[] {
+  const items = [
+    ...data.bugs.map((bug) => [
+      `- ${bugHeading(bug)}`,
+      ...bugLines(bug).map((line) => `    ${line}`),
+    ]),
+    ...doubtsIn(data).map(doubtLines),
+  ];
   return [
     '',
     `${campaignWord(data)}: ${campaignSentence(data)}`,
     ...[
-      ...replaySentences(data),
       ...campaignNotes(data),
       ...trendSentences(data.trend, data.totals.runs > 0),
       ...campaignTotals(data),
     ].map((line) => `  ${line}`),
-    ...data.failures
-      .slice(0, 10)
-      .flatMap(({ world, system, group, seed, outcome, reasons, replay }) => [
-        `- ${outcomeWords[outcome]}: ${world} ${system}, ${group}, seed ${seed}`,
-        ...reasons
-          .slice(0, 2)
-          .flatMap(printableLines)
-          .map((line) => `    ${line}`),
-        ...(replay === undefined ? [] : [`    replay: ${replay}`]),
-      ]),
-    ...(data.failures.length > 10
-      ? [`  and ${data.failures.length - 10 + data.failuresLeft} more in the report`]
-      : []),
-    ...data.contest
-      .filter(({ kind, verdict }) => kind === null || verdict === 'more-than-noise')
-      .map((row) => `  ${contestSentence(row, data.systems)}`),
+    ...items.slice(0, printedMax).flat(),
+    ...(items.length > printedMax ? [`  and ${items.length - printedMax} more in the report`] : []),
+    ...downtimeSentences(data).map((line) => `  ${line}`),
   ];
 }

@@ -4,15 +4,16 @@ import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { shortestOutageMs } from '#packages/core/metrics/waits';
 import { largestPart } from '../compare/causes.ts';
 import { type Section, tableSection } from '../curves/sheet.ts';
-import { plain, plural, shorten } from '../kit/text.ts';
+import { roleInWords } from '../kit/fault-sentence.ts';
+import { plain, plural } from '../kit/text.ts';
 import type { Change, TestedFigure, Trend, UnfinishedFailovers } from './types.ts';
 
 export const isRegression = ({ now, before }: Change): boolean => now.mean > before.mean;
 
-const figureName = ({ system, metric, fault, isFailover }: Change): string =>
+const figureName = ({ system, metric, fault, role = '', isFailover }: Change): string =>
   isFailover
     ? `failover time of ${system}`
-    : `${metricWords[metric].name} of ${system} ${fault ? `under ${fault}` : 'without faults'}`;
+    : `${metricWords[metric].name} of ${system} ${fault ? `when ${roleInWords({ fault, role })}` : 'without faults'}`;
 
 export function changeSentence(change: Change): string {
   const { metric, now, before } = change;
@@ -65,22 +66,14 @@ const unreadableSentences = ({ unreadable = [] }: Trend): string[] =>
 
 /** At least one sentence. */
 export function trendSentences(trend: Trend, hasRealRuns = true): string[] {
-  const { campaigns, tested, figures, changes, newFailures, returnedFailures } = trend;
+  const { campaigns, tested, figures, changes } = trend;
   const notes = [
     ...unreadableSentences(trend),
     ...(trend.unfinishedFailovers ?? []).map(unfinishedSentence),
   ];
   if (campaigns === 0) return [...notes, 'There is no earlier campaign to compare with.'];
   const since = campaigns === 1 ? 'the previous campaign' : `the ${campaigns} previous campaigns`;
-  const all = [
-    ...newFailures.map((one) => `Not seen in ${since}: ${shorten(plain(one), 200)}.`),
-    ...returnedFailures.map(({ failure, lastSeenAt }) =>
-      plain(
-        `A failure has returned, last seen on ${lastSeenAt.slice(0, 10)}: ${shorten(failure, 200)}.`,
-      ),
-    ),
-    ...changes.map(changeSentence),
-  ];
+  const all = changes.map(changeSentence);
   const count = `${changes.length || 'None'} of ${plural(tested, 'figure')} changed significantly since ${since}.`;
   const untested = hasRealRuns
     ? `Too few real runs to compare their figures with ${since}.`

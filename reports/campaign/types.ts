@@ -8,6 +8,7 @@ import type { KindCoverage } from '#packages/core/metrics/coverage';
 import type { EpisodeMetric } from '#packages/core/metrics/episodes';
 import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
 import type { Parts } from '#packages/core/metrics/phases';
+import type { Bug } from '../bugs/types.ts';
 import type { TitledMetric } from '../compare/types.ts';
 import type { SignatureRow } from '../hunt/types.ts';
 import type { ReplayedRepro } from '../replay/types.ts';
@@ -49,30 +50,15 @@ export const impactMetrics = [
 ] as const;
 export type ImpactMetric = (typeof impactMetrics)[number];
 
-/** The impact of one kind of fault on one system, over all real runs. */
+/** The impact of one class of faults on one system, over all real runs. */
 export interface ImpactRow {
   readonly kind: string;
+  readonly title: string;
   readonly system: string;
   readonly tookEffect: number;
   readonly skipped: number;
   readonly failed: number;
   readonly figures: Readonly<Record<ImpactMetric, ImpactDistribution>>;
-}
-
-/** Compares the downtime under one kind of fault. */
-export interface ContestRow {
-  /** Null for all kinds together. */
-  readonly kind: string | null;
-  /** Total downtime in the injections that all systems had, in ms. */
-  readonly lostMs: Readonly<Record<string, number>>;
-  /** The best and the worst system, compared per injection. */
-  readonly less: string;
-  readonly more: string;
-  readonly lessOften: number;
-  readonly moreOften: number;
-  readonly ties: number;
-  readonly chance: number;
-  readonly verdict: 'more-than-noise' | 'within-noise' | 'too-few' | 'not-ranked';
 }
 
 /** In ms per injection. `parts`: by phase. */
@@ -82,10 +68,14 @@ export interface MeanDowntime {
   readonly parts?: Parts;
 }
 
-export interface DowntimeRow {
+/** The injections of one kind that had the same parameters, and hit the same roles. */
+export interface DowntimeRow
+  extends Pick<TitledMetric, 'role' | 'parameters' | 'title' | 'verdict'> {
   readonly kind: string;
   /** Omits a system in which the fault never took effect. */
   readonly systems: Readonly<Record<string, MeanDowntime>>;
+  /** Only saturated rounds have measured it. */
+  readonly isSaturated?: true;
 }
 
 /** The mean of some runs. */
@@ -101,6 +91,8 @@ export interface Change {
   readonly metric: EpisodeMetric;
   /** Omitted for the time without faults, and for the failover time. */
   readonly fault?: string;
+  /** Whom that fault affected: `leader cut off`. */
+  readonly role?: string;
   /** Only the outages in which a majority had to replace its leader count. */
   readonly isFailover?: true;
   readonly before: Level;
@@ -139,7 +131,7 @@ export interface UnfinishedFailovers {
   readonly before: Share;
 }
 
-export interface Trend {
+export interface FigureTrend {
   /** The number of earlier campaigns, and of the figures with enough runs for a test. */
   readonly campaigns: number;
   readonly tested: number;
@@ -149,9 +141,12 @@ export interface Trend {
   readonly changes: readonly Change[];
   /** Omitted if this campaign has none. */
   readonly unfinishedFailovers?: readonly UnfinishedFailovers[];
-  /** The signatures that none of them had, after the name of the system. */
+}
+
+export interface Trend extends FigureTrend {
+  /** The first signature of each new bug, after the name of its system. */
   readonly newFailures: readonly string[];
-  /** The signatures that an earlier campaign had, but not the previous one. */
+  /** The same for each bug that has returned. */
   readonly returnedFailures: readonly { readonly failure: string; readonly lastSeenAt: string }[];
 }
 
@@ -175,8 +170,6 @@ export interface HuntRow {
   readonly failures: number;
   /** What it never tested, if that makes it inconclusive. One sentence each. */
   readonly untested?: readonly string[];
-  /** Of a guided hunt: its coverage over time, per shard. */
-  readonly curves?: readonly (readonly (readonly [seconds: number, features: number])[])[];
 }
 
 export interface CounterRow {
@@ -230,19 +223,21 @@ export interface CampaignReportData {
   readonly neverReached: readonly string[];
   /** Over all runs and hunts, including the known ones. */
   readonly signatures: readonly SignatureRow[];
-  /** Violations first, and the causes of inconclusive results last. */
+  /** The open bugs, and those that this campaign has seen or closed. Reports count only these. */
+  readonly bugs: readonly Bug[];
+  /** Each failed run and saved repro, and then the causes of inconclusive results. */
   readonly failures: readonly CampaignFailure[];
   readonly failuresLeft: number;
-  /** Of all runs. Omitted in results of older versions. */
+  /** The outage threshold that all runs share. */
   readonly outageThreshold?: OutageThreshold;
   readonly trend: Trend;
   /** Omitted if no earlier campaign had an open repro. */
   readonly replayed?: readonly EarlierFailure[];
-  /** Of the faults that did not overlap, the most harmful first. */
+  /** The number of real runs in which the host or Dissent lacked CPU time. Omitted if it is 0. */
+  readonly saturatedRuns?: number;
+  /** The faults that did not overlap, the most harmful first. */
   readonly downtime: readonly DowntimeRow[];
-  /** All kinds together first. Empty with fewer than two systems. */
-  readonly contest: readonly ContestRow[];
-  /** Other metrics with a significant difference, by fault and role. */
+  /** The metrics with a significant difference, by fault and role. */
   readonly differences: readonly TitledMetric[];
   readonly impacts: readonly ImpactRow[];
   readonly groups: readonly GroupRow[];

@@ -2,7 +2,13 @@
  * What accounts for a difference: a phase of the downtime, a message type, or the cause of fsyncs.
  */
 
-import { alignedPhases, attribute, ranked, sharesNames } from '#packages/core/metrics/attribution';
+import {
+  alignedPhases,
+  attribute,
+  commitAndReturn,
+  ranked,
+  sharesNames,
+} from '#packages/core/metrics/attribution';
 import type { EpisodeMetric } from '#packages/core/metrics/episodes';
 import { inWords } from '#packages/core/metrics/metric-words';
 import { type Parts, type Phase, phases } from '#packages/core/metrics/phases';
@@ -16,6 +22,7 @@ export const phaseNames: Readonly<Record<Phase, string>> = {
   return: "clients' return",
   other: 'no new leader',
   quorum: 'no quorum',
+  healed: 'after the heal',
 };
 
 export const phaseDefinitions: Readonly<Record<Phase, string>> = {
@@ -27,6 +34,8 @@ export const phaseDefinitions: Readonly<Record<Phase, string>> = {
   other: 'Outages in which no leader was elected.',
   quorum:
     'The downtime in which the faults left no node connected to a quorum. No other phase includes it.',
+  healed:
+    'Outages that began after a fault was healed, as when a restarted node takes the leadership back.',
 };
 
 const phaseSubjects: Readonly<Record<string, string>> = {
@@ -36,6 +45,8 @@ const phaseSubjects: Readonly<Record<string, string>> = {
   return: "the clients' return",
   other: 'outages without a new leader',
   quorum: 'the time without a quorum',
+  healed: 'outages after the heal',
+  [commitAndReturn]: "the first commit and the clients' return together",
 };
 
 /** Phases have whole milliseconds, and costs two decimals. */

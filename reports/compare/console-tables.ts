@@ -5,11 +5,11 @@ import { plain, shorten } from '../kit/text.ts';
 import { wrap } from '../kit/wrap.ts';
 import { regionHead, regionRows } from './regions.ts';
 import {
-  accessNotes,
   availabilityInWords,
   capital,
   costName,
   costRows,
+  downtimeNotes,
   estimateInWords,
   ifDowntime,
   isBetter,
@@ -53,7 +53,7 @@ export function faultTable(overview: Overview, rows: readonly TitledMetric[]): s
     line('', 0),
     ...rows.flatMap((row, index) => {
       const [first = '', ...rest] = wrap(titles[index] ?? '', width);
-      const notes = accessNotes(table, row, systems).join('; ');
+      const notes = downtimeNotes(table, row, systems).join('; ');
       return [
         ...systems.map((_, at) =>
           line([first, rest.join(' ')][at] ?? '', 1 + index * systems.length + at),

@@ -8,7 +8,6 @@ import { causeTables, faultNotes, phaseTable } from './cause-rows.ts';
 import { differingSettings, otherDifferences, stoppingNote } from './findings.ts';
 import { regionHead, regionRows } from './regions.ts';
 import {
-  accessInWords,
   availabilityInWords,
   capital,
   consistencyInWords,
@@ -16,6 +15,7 @@ import {
   costRows,
   describeDifference,
   downtimeDifferences,
+  downtimeNote,
   episodeRows,
   errorNote,
   faultFreeCostRows,
@@ -86,12 +86,12 @@ export function compareMarkdown(data: CompareReportData): string {
       ],
       episodeRows(data.table).flatMap((row) =>
         systems.map((system, at) => {
-          const access = accessInWords(data.table, row, system);
+          const note = downtimeNote(data.table, row, system);
           return [
             at === 0 ? md(capital(row.title)) : '',
             md(system),
             availabilityInWords(data, row, system),
-            `${markedEstimate(data, ifDowntime(row), system)}${access === '' ? '' : ` (${access})`}`,
+            `${markedEstimate(data, ifDowntime(row), system)}${note === '' ? '' : ` (${note})`}`,
             ...latencyRows(data.table, row).map((one) => markedEstimate(data, one, system)),
             at === 0 ? md(downtimeDifferences(data.table, row).join('; ')) : '',
           ];

@@ -45,7 +45,8 @@ function labelledRow(row: TitledMetric, relabel: Relabel): TitledMetric {
 
 export function labelled<Data extends Overview>(data: Data): Data {
   const relabel = relabeller(data.systems);
-  const { invalid, unknownLeader, harnessLimited, unequalMix, unequalDurability } = data;
+  const { invalid, unknownLeader, harnessLimited, unequalMix, unequalWork, unequalDurability } =
+    data;
   const { differences, timeouts, timeline, latencyByRegion, dependsOn } = data;
   return {
     ...data,
@@ -59,6 +60,7 @@ export function labelled<Data extends Overview>(data: Data): Data {
     ...(dependsOn && {
       dependsOn: dependsOn.map((one) => ({ ...one, system: relabel(one.system) })),
     }),
+    ...(unequalWork && { unequalWork: relabel(unequalWork) }),
     ...(unequalMix && { unequalMix: relabel(unequalMix) }),
     ...(unequalDurability && { unequalDurability: relabel(unequalDurability) }),
     ...(differences && { differences: rekeyed(differences, relabel) }),

@@ -1,6 +1,7 @@
 /** The text of a comparison, shared by the terminal, Markdown and HTML. */
 
 import { pushTo } from '#packages/core/maps';
+import { keyOf } from '#packages/core/metrics/alike';
 import {
   type ComparedMetric,
   differenceInWords,
@@ -27,7 +28,7 @@ import type { Overview, SaturatedRounds, TitledMetric } from './types.ts';
 export const capital = (text: string): string =>
   text.replace(/^\p{Ll}(?=\p{L}*(?![\p{L}\p{N}]))/u, (letter) => letter.toUpperCase());
 
-/** Rows of one fault and role. */
+/** Rows of one fault, with the same parameters and role. */
 export interface Group {
   readonly title: string;
   readonly fault: string;
@@ -41,8 +42,7 @@ export interface Group {
 export function groupsOf(table: readonly TitledMetric[]): Group[] {
   const groups = new Map<string, TitledMetric[]>();
   for (const row of table) {
-    const key = JSON.stringify([row.fault, row.role, row.verdict.kind === 'unlike-hits']);
-    pushTo(groups, key, row);
+    pushTo(groups, `${keyOf(row)} ${isAlike(row)}`, row);
   }
   return [...groups.values()].flatMap((rows) => {
     const [first] = rows;
@@ -91,6 +91,14 @@ export function notCompared(table: readonly TitledMetric[]): string[] {
     : [`Not compared in the rounds in which the fault hit different roles: ${titles.join('; ')}.`];
 }
 
+/** What the systems got under one schedule, for a header. */
+export function faultsInWords({ table }: Pick<Overview, 'table'>): string {
+  if (table.every(({ fault }) => fault === wholeRun)) return 'no faults';
+  return table.every(isAlike)
+    ? 'same faults for every system'
+    : 'one schedule, but some faults hit different roles or missed';
+}
+
 /** Says why the time without faults has costs but no latency. */
 export function missingBaselineNote(table: readonly TitledMetric[]): string[] {
   const rows = table.filter(({ fault }) => fault === faultFree);
@@ -113,11 +121,7 @@ export const siblingRow = (
   metric: EpisodeMetric,
 ): TitledMetric | undefined =>
   table.find(
-    (one) =>
-      one.metric === metric &&
-      one.fault === row.fault &&
-      one.role === row.role &&
-      isAlike(one) === isAlike(row),
+    (one) => one.metric === metric && keyOf(one) === keyOf(row) && isAlike(one) === isAlike(row),
   );
 
 /** p50 and p99 over the same span as the downtime in `row`. */
@@ -167,7 +171,7 @@ export const metricName = ({ fault, metric }: ComparedMetric): string =>
   fault === wholeRun ? metricWords[metric].name.replace(' during', '') : metricWords[metric].name;
 
 /** `reads 0 ms, writes 478 ms`; empty unless they differ. */
-export function accessInWords(
+function accessInWords(
   table: readonly TitledMetric[],
   row: ComparedMetric,
   system: string,
@@ -179,15 +183,29 @@ export function accessInWords(
   return `reads ${inWords('lostMs', reads)}, writes ${inWords('lostMs', writes)}`;
 }
 
-/** The read and write downtime of each system in which they differ. */
-export const accessNotes = (
+/**
+ * What the mean downtime of a system hides: that reads and writes differ, or that it is only the
+ * length of the fault. Empty if it hides neither.
+ */
+export function downtimeNote(
+  table: readonly TitledMetric[],
+  row: ComparedMetric,
+  system: string,
+): string {
+  const { downUntilHealed, n } = row.values[system] ?? {};
+  const down = downUntilHealed && `down until healed in ${downUntilHealed} of ${n}`;
+  return [accessInWords(table, row, system), down].filter(Boolean).join(', ');
+}
+
+/** The `downtimeNote` of each system that has one. */
+export const downtimeNotes = (
   table: readonly TitledMetric[],
   row: ComparedMetric,
   systems: readonly string[],
 ): string[] =>
   systems.flatMap((system) => {
-    const access = accessInWords(table, row, system);
-    return access === '' ? [] : `${system}: ${access}`;
+    const note = downtimeNote(table, row, system);
+    return note === '' ? [] : `${system}: ${note}`;
   });
 
 /**
@@ -535,12 +553,13 @@ function saturatedSentence({ rounds, areLeftOut }: SaturatedRounds): string {
 /** Why some metrics are not ranked, or may mislead. */
 export const rankingWarnings = ({
   unequalMix,
+  unequalWork,
   unequalDurability,
   unknownLeader,
   harnessLimited,
   saturated,
 }: Overview): string[] => [
-  ...[unequalMix, unequalDurability].filter((one) => one !== undefined),
+  ...[unequalMix, unequalWork, unequalDurability].filter((one) => one !== undefined),
   ...(unknownLeader === undefined
     ? []
     : [

@@ -41,14 +41,16 @@ export interface Overview {
   readonly systems: readonly string[];
   /** Seconds of workload in each run. */
   readonly time: number;
-  /** Operations per second. Omitted for a closed loop, and in results of older versions. */
+  /** Operations per second. Omitted for a closed loop. */
   readonly offered?: number;
-  /** Of all runs. Omitted in results of older versions. */
+  /** The outage threshold that all runs share: its `ms`, and whether it `isSet` by the user. */
   readonly outageThreshold?: OutageThreshold;
   /** The systems with an invalid run, which are not ranked. Omitted if there are none. */
   readonly invalid?: readonly string[];
   /** A warning, if the systems got different fractions of reads. */
   readonly unequalMix?: string;
+  /** A warning, if the workload repeated requests that a system may serve from memory. */
+  readonly unequalWork?: string;
   /** A warning, if only some systems were seen to skip the disk. */
   readonly unequalDurability?: string;
   /** The systems that may have a leader but report none. Omitted if no fault depends on that. */
@@ -58,14 +60,15 @@ export interface Overview {
    * none.
    */
   readonly harnessLimited?: readonly string[];
-  /** Omitted if there are none. */
+  /** The rounds in which the host was saturated. Omitted if there are none. */
   readonly saturated?: SaturatedRounds;
-  /** Omitted if no such setting was noticed. */
+  /** The settings of the harness on which the figures depend. Omitted if none was noticed. */
   readonly dependsOn?: readonly HarnessEffect[];
   /** Why it ran no more rounds. Omitted if their number was fixed. */
   readonly stopping?: Stopping;
-  /** By system, the settings that are not equal in all. Omitted in results of older versions. */
+  /** By system, the settings that are not equal in all. */
   readonly differences?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** A row for each `fault`, `role`, `parameters` and `metric`, with its `title` and `verdict`. */
   readonly table: readonly TitledMetric[];
   /** Omitted without regions. */
   readonly latencyByRegion?: readonly RegionLatency[];
@@ -79,7 +82,10 @@ export interface Overview {
   readonly timeouts?: Readonly<Record<string, readonly string[]>>;
   /** The fault injections common to all systems; empty if the runs had different schedules. */
   readonly firings: readonly (Firing & Titled)[];
-  /** Bin i begins at i * binMs since the start of a run. */
+  /**
+   * By system: `throughput`, `p50Ms` and `p99Ms` over time. Bin i begins at i times `binMs` since
+   * the start of a run.
+   */
   readonly timeline: {
     readonly binMs: number;
     readonly systems: Readonly<Record<string, Timeline>>;

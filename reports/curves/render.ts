@@ -28,8 +28,10 @@ const tableMarkdown = (table: Table): string =>
     rowsOf(table).map((row) => row.map(md)),
   );
 
-const cardMarkdown = ({ title, lines, command }: Card): string[] => [
+const cardMarkdown = ({ title, evidence = [], lines, command }: Card): string[] => [
   `### ${md(title)}`,
+  // No text can end an indented block, as it could a fence.
+  ...(evidence.length === 0 ? [] : [evidence.map((line) => `    ${plain(line)}`).join('\n')]),
   lines.map((line) => `- ${md(cellText(line))}`).join('\n'),
   ...(command === undefined ? [] : [fenced(command)]),
 ];
@@ -59,11 +61,11 @@ export const sheetMarkdown = (sheet: Sheet): string =>
   [
     `# ${md(titleOf(sheet))}`,
     ...[...sheet.warnings, ...sheet.findings].map(md),
-    ...printed(sheet).flatMap(({ title, findings = [], cards = [], table }) => [
+    ...printed(sheet).flatMap(({ title, findings = [], cards = [], table, notes = [] }) => [
       `## ${md(title)}`,
       ...(table ? [tableMarkdown(table)] : []),
       ...cards.flatMap(cardMarkdown),
-      ...findings.map(md),
+      ...[...findings, ...notes].map(md),
     ]),
     md([`${sheet.setup}.`, ...sheet.notes].join(' ')),
     ...(sheet.command === undefined ? [] : ['Run it again:', fenced(sheet.command)]),

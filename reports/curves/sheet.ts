@@ -29,6 +29,8 @@ export const code = (text: string): Span => ({ text, look: 'code' });
 /** A failure, or a transaction of a witness. */
 export interface Card extends Pick<Span, 'look'> {
   readonly title: string;
+  /** Aligned lines of text, which precede the others. */
+  readonly evidence?: readonly string[];
   readonly lines: readonly Cell[];
   readonly command?: string | undefined;
 }
@@ -51,7 +53,7 @@ export interface Section {
   readonly caption?: string;
   readonly table?: Table;
   readonly cards?: readonly Card[];
-  /** Below the table, on the page. */
+  /** Below the table, on the page and in Markdown. They explain its marks. */
   readonly notes?: readonly string[];
   /** Collapsed on the page, and omitted elsewhere. */
   readonly isDetail?: boolean;

@@ -50,7 +50,7 @@ export interface FailoverResult extends Setup {
   readonly timeouts?: Readonly<Record<string, readonly string[]>>;
   /** The description of each failure mode, by name. */
   readonly ways: Readonly<Record<string, string>>;
-  /** Of all runs. Omitted in results of older versions. */
+  /** The outage threshold that all runs share. */
   readonly outageThreshold?: OutageThreshold;
   /** Ordered by failure mode, then by system. */
   readonly rows: readonly FailoverRow[];

@@ -1,7 +1,7 @@
 /** The summary of a hunt for a terminal. */
 
 import { hostNames, schedulerNames } from '#packages/core/stepped-modes';
-import { duration, grouped, plain, plural } from '../kit/text.ts';
+import { duration, plain, plural } from '../kit/text.ts';
 import { activeTestsNeeded, missingEvidence } from './coverage.ts';
 import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
 import { inferredTexts } from './depth.ts';
@@ -25,9 +25,10 @@ export function huntHeadline(result: HuntSummary): string {
 
 /** The signatures that no listed failure has as its own, and nearly matching known failures. */
 function signatureLines({ signatures = [], failures }: HuntSummary): string[] {
+  const saved = failures.flatMap((one) => [one, ...(one.alsoSaved ?? [])]);
   const others = signatures.filter(
     ({ signature, known }) =>
-      known === undefined && failures.every((one) => one.signatures?.[0] !== signature),
+      known === undefined && saved.every((one) => one.signatures?.[0] !== signature),
   );
   const muted = signatures.filter(({ known }) => known !== undefined);
   const lists = Object.entries({ 'other symptoms': others, 'known failures': muted }).flatMap(
@@ -39,33 +40,8 @@ function signatureLines({ signatures = [], failures }: HuntSummary): string[] {
   return [...lists, ...nearMatchLines(signatures)];
 }
 
-/** A hunt whose last quarter adds a smaller share of its states has levelled off. */
-const levelShare = 0.02;
-
-/** The trend of fewer seeds is noise. */
-const seedsForTrend = 20;
-
-function trendOf({ features, curve }: NonNullable<HuntSummary['guidance']>[number]): string {
-  const [seconds = 0] = curve.at(-1) ?? [];
-  const [, before = 0] = curve.findLast(([at]) => at <= 0.75 * seconds) ?? [];
-  const added = features - before;
-  const advice =
-    added < levelShare * features
-      ? 'it has levelled off, so declare more faults, limits or events'
-      : 'a longer one would reach more';
-  return `, ${grouped(added)} of them in the last quarter of the hunt: ${advice}`;
-}
-
-const guidanceLines = ({ guidance = [], runs, failures }: HuntSummary): string[] =>
-  guidance.map((one) => {
-    const { features, loaded, kept } = one;
-    const hasTrend = runs >= seedsForTrend * guidance.length && failures.length === 0;
-    const states =
-      features === 0
-        ? 'no state was observed: no passing test had an event, a log line or a disk write'
-        : `${plural(features, 'state')} reached${hasTrend ? trendOf(one) : ''}`;
-    return `${states}; corpus: ${plural(loaded, 'test')} loaded, ${grouped(kept)} kept`;
-  });
+const corpusLines = ({ corpusTests }: HuntSummary): string[] =>
+  corpusTests === undefined ? [] : [`corpus: ${plural(corpusTests, 'test')} loaded`];
 
 const fallbackTexts = {
   isolated: {
@@ -137,12 +113,13 @@ function caveats(result: HuntSummary, seedsMax: number): string[] {
 
 export const huntNotes = (result: HuntSummary): string[] => [
   ...caveats(result, undecidedLinesMax),
-  ...guidanceLines(result),
+  ...corpusLines(result),
 ];
 
 /** `printed`: the `foundLines` above it, of which a single failure repeats only the first fact. */
 export function huntSummary(result: HuntSummary, printed: readonly string[] = []): string[] {
-  const above = result.failures.length > 1 ? [] : printed;
+  const isOnly = result.failures.length === 1 && !result.failures[0]?.alsoSaved?.length;
+  const above = isOnly ? printed : [];
   const blocks = simplestFirst(result.failures).map((one) => failureLinesAfter(one, above));
   const passed = result.valid === true ? ['✓ Passed'] : [];
   const leads = result.failures.length === 0 ? (result.leads ?? []).map(leadLines) : [];

@@ -1,9 +1,8 @@
-/** The sections of a hunt's report on what was and was not tested. Campaigns share two of them. */
+/** The sections of a hunt's report on what was and was not tested. Campaigns share one of them. */
 
 import type { CounterRow } from '../campaign/types.ts';
-import type { Chart } from '../curves/chart.ts';
 import { type Cell, code, type Section, type Span, tableSection } from '../curves/sheet.ts';
-import { duration, grouped } from '../kit/text.ts';
+import { grouped } from '../kit/text.ts';
 import {
   countersOf,
   countersTitle,
@@ -36,35 +35,8 @@ export function counterSections(counters: readonly CounterRow[], systems: readon
   );
 }
 
-interface Curve {
-  /** An index into the legend. */
-  readonly system: number;
-  readonly points: readonly (readonly [seconds: number, features: number])[];
-}
-
-export function featureSections(curves: readonly Curve[], legend: readonly string[]): Section[] {
-  if (curves.length === 0) return [];
-  const most = (at: 0 | 1) => Math.max(...curves.map(({ points }) => points.at(-1)?.[at] ?? 0));
-  const chart: Chart = {
-    name: 'features',
-    title: 'States reached over time',
-    description: `Up to ${grouped(most(1))} states in ${duration(1000 * most(0))}`,
-    x: { label: 'seconds', includes: [0, 1] },
-    y: { label: 'states', includes: [0, 1] },
-    legend,
-    series: curves.map(({ system, points }) => ({
-      system,
-      look: 'line',
-      points: points.map(([x, y]) => ({ x, y })),
-    })),
-  };
-  const caption =
-    'A state is an event together with the roles, logs or faults of the nodes at that moment. While a curve still rises, a longer hunt tests new behaviour.';
-  return [{ id: 'features', title: 'States', charts: [chart], caption }];
-}
-
 export function coverageSections(data: HuntReportData): Section[] {
-  const { system, guidance = [], crashPoints = [] } = data;
+  const { system, crashPoints = [] } = data;
   const counters = countersOf(data)
     .toSorted(([, a], [, b]) => a - b)
     .map(([name, count]) => ({ name, counts: { [system]: count } }));
@@ -101,10 +73,6 @@ export function coverageSections(data: HuntReportData): Section[] {
           missing(faults.filter((fault) => !covered.includes(fault))),
           covered,
         ]),
-    ),
-    ...featureSections(
-      guidance.map(({ curve }) => ({ system: 0, points: curve })),
-      [system],
     ),
     ...counterSections(counters, [system]),
   ];

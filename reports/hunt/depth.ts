@@ -1,12 +1,11 @@
 /** How deeply a hunt tested the consensus protocol of an external system. */
 
+import { sum } from '#packages/core/sum';
 import { grouped, plain, plural } from '../kit/text.ts';
 import type { HuntSummary, ProtocolRow } from './types.ts';
 
 /** Most bugs in leader changes need this many elections. */
 const deep = 3;
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
 
 function electionsText({ elections = {} }: ProtocolRow): string {
   const rows = Object.entries(elections).map(([count, tests]) => ({ count: Number(count), tests }));
@@ -65,7 +64,7 @@ export function invariantTexts({ protocol, tested, runs, claims = [] }: HuntSumm
     (name) => needs[name],
   );
   return [
-    // Results of older versions have no claims.
+    // Claims, if the result has them, already list the checked invariants.
     ...(claims.length === 0 ? [`invariants checked: ${checked.join(', ') || 'none'}`] : []),
     ...[...unchecked].map(([need, names]) => `NOT checked: ${names.join(', ')}; ${need}`),
   ];

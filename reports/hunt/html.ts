@@ -17,7 +17,7 @@ import { huntHeadline, huntNotes } from './console.ts';
 import { coveredText, dimensionsOf } from './coverage.ts';
 import { coverageSections, seedSections, sourceSections } from './coverage-sections.ts';
 import { entriesOf, entryOf, seedsText, simplestFirst } from './entries.ts';
-import { replayLine, reproductionText, reproSize } from './failure-lines.ts';
+import { alsoSavedLines, replayLine, reproductionText, reproSize } from './failure-lines.ts';
 import type { FailureRow, HuntReportData } from './types.ts';
 
 type LinkTo = (page: string) => string;
@@ -40,6 +40,7 @@ function failureCard(failure: FailureRow, linkTo: LinkTo, isOnly: boolean): Card
     ...(isOnly || !page ? evidence : [explanationSummary(explanation)]),
     trouble,
     failure.repro && `Repro: ${size}`,
+    ...alsoSavedLines(failure),
   ].flatMap((line) => line || []);
   return {
     title,
@@ -49,29 +50,31 @@ function failureCard(failure: FailureRow, linkTo: LinkTo, isOnly: boolean): Card
   };
 }
 
-function failureSections({ failures, signatures = [] }: HuntReportData, linkTo: LinkTo): Section[] {
+export const signatureSections = ({
+  signatures = [],
+}: Pick<HuntReportData, 'signatures'>): Section[] =>
+  tableSection(
+    {
+      id: 'signatures',
+      title: 'Signatures',
+      notes: ['To mute one, copy its line to the file of --known.'],
+    },
+    ['signature', 'status', 'tests', 'first seen'],
+    signatures
+      .toSorted((a, b) => Number(a.known !== undefined) - Number(b.known !== undefined))
+      .map((row) => [
+        entriesOf(row).map(code),
+        row.known === undefined ? { text: 'new', look: 'bad' } : `known: ${row.known}`,
+        grouped(row.tests),
+        seedsText(row),
+      ]),
+  );
+
+function failureSections({ failures }: HuntReportData, linkTo: LinkTo): Section[] {
   const cards = simplestFirst(failures).map((one) =>
     failureCard(one, linkTo, failures.length === 1),
   );
-  return [
-    ...(cards.length > 0 ? [{ id: 'failures', title: 'Failures', cards }] : []),
-    ...tableSection(
-      {
-        id: 'signatures',
-        title: 'Signatures',
-        notes: ['To mute one, copy its line to the file of --known.'],
-      },
-      ['signature', 'status', 'tests', 'first seen'],
-      signatures
-        .toSorted((a, b) => Number(a.known !== undefined) - Number(b.known !== undefined))
-        .map((row) => [
-          entriesOf(row).map(code),
-          row.known === undefined ? { text: 'new', look: 'bad' } : `known: ${row.known}`,
-          grouped(row.tests),
-          seedsText(row),
-        ]),
-    ),
-  ];
+  return cards.length > 0 ? [{ id: 'failures', title: 'Failures', cards }] : [];
 }
 
 function leadSections({ leads = [] }: HuntReportData): Section[] {
@@ -111,6 +114,7 @@ export const huntSheet = (data: HuntReportData, linkTo: LinkTo): Sheet => ({
   figures: dimensionsOf(data).map((one) => [coveredText(one), one.title]),
   sections: [
     ...failureSections(data, linkTo),
+    ...signatureSections(data),
     ...leadSections(data),
     ...coverageSections(data),
     ...sourceSections(data),

@@ -24,8 +24,6 @@ export interface HuntProgress {
   readonly covered?: readonly string[];
   /** The distinct signatures that were muted. */
   readonly known?: number;
-  /** Of a guided hunt. */
-  readonly features?: number | undefined;
 }
 
 export interface HuntStatus {

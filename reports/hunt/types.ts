@@ -120,15 +120,8 @@ export interface HuntSummary {
   readonly source?: SourceCoverage | undefined;
   readonly signatures?: readonly SignatureRow[] | undefined;
   readonly seeds?: readonly SeedRow[] | undefined;
-  /** Of a guided hunt, per shard. */
-  readonly guidance?:
-    | readonly {
-        readonly features: number;
-        readonly loaded: number;
-        readonly kept: number;
-        readonly curve: readonly (readonly [seconds: number, features: number])[];
-      }[]
-    | undefined;
+  /** The number of tests that were loaded from the corpus. */
+  readonly corpusTests?: number | undefined;
   readonly failures: readonly {
     readonly seed: number;
     readonly by: string;
@@ -157,6 +150,8 @@ export interface HuntSummary {
     readonly open?: boolean | undefined;
     readonly amplified?: boolean | undefined;
     readonly shrinkSeconds: number;
+    /** The other saved failures that are symptoms of the same bug. */
+    readonly alsoSaved?: readonly Pick<FailureRow, 'seed' | 'signatures' | 'repro'>[];
   }[];
 }
 

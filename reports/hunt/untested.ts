@@ -10,6 +10,7 @@ import type { HuntSummary } from './types.ts';
 
 /** What needs a change of the adapter precedes what a longer hunt reaches by itself. */
 const order = [
+  'stage',
   'assertion',
   'basic fault',
   'unchecked invariant',
@@ -30,6 +31,9 @@ interface Gap {
   readonly how: string;
 }
 
+/** The claim that names what an unfinished system has yet to implement. */
+export const nextStageClaim = 'next-stage';
+
 const basicFaults = ['partition', 'kill', 'power-loss'];
 
 function gapOf(claim: MissedClaim): Gap {
@@ -40,6 +44,7 @@ function gapOf(claim: MissedClaim): Gap {
   }
   // The cause of a missed situation is its title.
   const { cause: what, remedy: how } = observation;
+  if (claim.name === nextStageClaim) return { rank: 'stage', what, how };
   return { rank: how.startsWith(moreTests) ? 'longer hunt' : 'situation', what, how };
 }
 

@@ -21,7 +21,7 @@ export function thresholdText({ ms, isSet }: OutageThreshold): string {
 export const runThresholdText = ({ windowMs, isWindowSet }: Availability): string =>
   thresholdText({ ms: windowMs, ...(isWindowSet && { isSet: true }) });
 
-/** A sentence for a report of many runs; none for results of older versions. */
+/** Returns the sentence for a report of many runs, if they share a threshold. */
 export const thresholdNote = (threshold: OutageThreshold | undefined): string[] =>
   threshold === undefined ? [] : [`Outage threshold of all runs: ${thresholdText(threshold)}.`];
 

@@ -1,6 +1,7 @@
 /** What a fault and its recovery are called in every report. */
 
 import type { FaultFigures } from '#packages/core/metrics/types';
+import type { Results } from '../run/results.ts';
 import { duration } from './text.ts';
 
 /** `kill`, `kill (rolling)`, `partition (halves)`. The default shape is omitted. */
@@ -24,19 +25,42 @@ export function nameOf({ kind, parameters }: Pick<FaultFigures, 'kind' | 'parame
 export const onsetMs = ({ begunMs, startMs }: Pick<FaultFigures, 'begunMs' | 'startMs'>): number =>
   begunMs ?? startMs;
 
+/** What the name of an injected fault depends on. Both its figures and its window have this. */
+export interface Injection
+  extends Pick<
+    FaultFigures,
+    'kind' | 'target' | 'resolved' | 'leader' | 'parameters' | 'observation'
+  > {
+  readonly strikes?: readonly Pick<
+    NonNullable<FaultFigures['strikes']>[number],
+    'kind' | 'node' | 'outcome'
+  >[];
+}
+
 /**
- * The affected nodes. If a partition targets a majority, the others are isolated. Older results
- * have only the targets.
+ * The affected nodes. If a partition targets a majority, the others are isolated. Without
+ * `strikes`, the targets count as affected.
  */
 export const hitOf = ({
   resolved,
   strikes,
-}: Pick<FaultFigures, 'resolved' | 'strikes'>): readonly string[] =>
+}: Pick<Injection, 'resolved' | 'strikes'>): readonly string[] =>
   strikes === undefined ? resolved : [...new Set(strikes.map(({ node }) => node))];
 
-/** `274 ms`; `274 ms without n3` if that node was permanently lost; `never`. */
-export function recoveryOf({ recoveryMs, givenUp = [] }: FaultFigures): string {
-  if (recoveryMs === null) return 'never';
+/** A safety violation may end a run at once, and shrinking may leave it without operations. */
+export const showsOutages = ({ failure, counts }: Pick<Results, 'failure' | 'counts'>): boolean =>
+  counts.ok + counts.fail + counts.info > 0 && (failure === undefined || failure.by === 'liveness');
+
+/** A repro may end before any client was served, and that is no outage. */
+export const showsAvailability = (results: Pick<Results, 'failure' | 'counts'>): boolean =>
+  results.counts.ok > 0 || showsOutages(results);
+
+/** `274 ms`; `274 ms without n3` if that node was permanently lost; `never`; `not observed`. */
+export function recoveryOf(
+  { recoveryMs, givenUp = [] }: FaultFigures,
+  results: Pick<Results, 'failure' | 'counts'>,
+): string {
+  if (recoveryMs === null) return showsOutages(results) ? 'never' : 'not observed';
   const without = givenUp.length === 0 ? '' : ` without ${givenUp.join(', ')}`;
   return `${duration(recoveryMs)}${without}`;
 }

@@ -1,12 +1,10 @@
 /** Describes a fault in a sentence, for HTML, the terminal, Markdown and JUnit. */
 
 import { faults, type Subject } from '#nemesis/index';
-import type { Firing } from '#packages/core/metrics/alike';
-import type { ComparedMetric } from '#packages/core/metrics/compare';
+import { type FaultClass, keyOf } from '#packages/core/metrics/alike';
 import { faultFree, wholeRun } from '#packages/core/metrics/episodes';
-import type { FaultFigures } from '#packages/core/metrics/types';
 import type { Titled } from '../compare/types.ts';
-import { hitOf, rangesOf } from './fault-name.ts';
+import { hitOf, type Injection, rangesOf } from './fault-name.ts';
 import { listed } from './text.ts';
 
 /** Detects a custom fault's sentence that interpolated a missing parameter. */
@@ -18,8 +16,7 @@ const missingParameter = /\b(undefined|NaN)\b/;
  */
 export function faultInWords(kind: string, subject: Subject, parameters: unknown = {}): string {
   const fault = faults.get(kind);
-  // A schedule that was edited by hand, or one of an older version, may have parameters of any
-  // kind.
+  // A stored or edited schedule may have parameters of any kind.
   const parsed = fault?.schema.safeParse(parameters);
   // A fault may record more than its schema accepts (`drawn`).
   const hasOnlyExtras = parsed?.error?.issues.every(({ code }) => code === 'unrecognized_keys');
@@ -72,7 +69,7 @@ export function subjectOf({ target, resolved, leader }: Aimed, hit = resolved): 
  * Describes one injection: `the leader (n3) is killed`. For a partition, it names the nodes left
  * without a majority.
  */
-export function firingInWords(fault: FaultFigures): string {
+export function firingInWords(fault: Injection): string {
   const { kind, strikes = [], parameters } = fault;
   const isCutOff = strikes.some((strike) => strike.kind === 'cut');
   const subject = { ...subjectOf(fault, hitOf(fault)), isCutOff };
@@ -81,7 +78,7 @@ export function firingInWords(fault: FaultFigures): string {
 }
 
 /** The same fault upgrades a node and rolls it back, so only its evidence tells which it did. */
-function isRollback({ observation }: FaultFigures): boolean {
+function isRollback({ observation }: Injection): boolean {
   const { 'nodes rolled back': back, 'nodes upgraded': all } = Object(Object(observation).counts);
   return back !== undefined && back === all;
 }
@@ -89,7 +86,7 @@ function isRollback({ observation }: FaultFigures): boolean {
 const shutdownsShown = 3;
 
 /** ` (n1 exited with code 0 after 12 ms)`, or nothing if the fault sent no SIGTERM. */
-export function shutdownsInWords({ strikes = [] }: FaultFigures): string {
+function shutdownsInWords({ strikes = [] }: Injection): string {
   const all = strikes.flatMap(({ node, outcome }) => (outcome ? `${node} ${outcome}` : []));
   const more = all.length > shutdownsShown ? `, and ${all.length - shutdownsShown} more` : '';
   return all.length === 0 ? '' : ` (${all.slice(0, shutdownsShown).join(', ')}${more})`;
@@ -99,15 +96,45 @@ export function shutdownsInWords({ strikes = [] }: FaultFigures): string {
 const cutOff = / cut off$/;
 const inTurn = / in turn$/;
 
-/** Describes all injections of a kind on one role: `the leader is killed`, `the whole run`. */
-export function roleInWords({ fault, role }: Pick<ComparedMetric, 'fault' | 'role'>): string {
+const oneAtATime = ', one at a time';
+const oneWay = new Map<unknown, string>([
+  ['in', ' (inbound only)'],
+  ['out', ' (outbound only)'],
+]);
+
+/** Describes all injections of a class: `the leader is killed`, `the whole run`. */
+export function roleInWords({ fault, role, parameters }: FaultClass): string {
   if (fault === wholeRun) return 'the whole run';
   if (fault === faultFree) return 'no fault is in effect';
   const name = role.replace(cutOff, '').replace(inTurn, '');
   const subject = roles.get(name) ?? subjectOf({ target: name, resolved: name.split(',') });
-  const words = faultInWords(fault, { ...subject, isCutOff: cutOff.test(role) });
-  return inTurn.test(role) ? `${words}, one at a time` : words;
+  const isCutOff = cutOff.test(role);
+  // The sentence of nodes that are cut off is the same for every shape and direction.
+  const way = isCutOff ? (oneWay.get(parameters?.['direction']) ?? '') : '';
+  const words = faultInWords(fault, { ...subject, isCutOff }, parameters) + way;
+  return inTurn.test(role) && !words.includes(oneAtATime) ? words + oneAtATime : words;
 }
 
-export const titled = <Row extends ComparedMetric | Firing>(rows: readonly Row[]) =>
-  rows.map((row): Row & Titled => ({ ...row, title: roleInWords(row) }));
+/** ` (style: drop)`: the parameters in which a class differs from others with its sentence. */
+function distinction({ parameters = {} }: FaultClass, namesakes: readonly FaultClass[]): string {
+  const differing = Object.entries(parameters).filter(([name, value]) =>
+    namesakes.some((other) => !isDeepEqual(other.parameters?.[name], value)),
+  );
+  const each = differing.map(
+    ([name, value]) => `${name}: ${typeof value === 'string' ? value : JSON.stringify(value)}`,
+  );
+  return each.length === 0 ? '' : ` (${each.join(', ')})`;
+}
+
+const isDeepEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+/** Unlike faults get different titles, even if their sentence omits the difference. */
+export const titled = <Row extends FaultClass>(rows: readonly Row[]): (Row & Titled)[] => {
+  const classes = [...new Map(rows.map((row) => [keyOf(row), row])).values()];
+  const titles = new Map(
+    [...Map.groupBy(classes, roleInWords)].flatMap(([words, namesakes]) =>
+      namesakes.map((one) => [keyOf(one), words + distinction(one, namesakes)] as const),
+    ),
+  );
+  return rows.map((row) => ({ ...row, title: titles.get(keyOf(row)) ?? '' }));
+};

@@ -17,7 +17,7 @@ const columns = [
 
 type Column = (typeof columns)[number];
 
-/** Older results lack the sample count. A quantile that equals the maximum is then omitted. */
+/** Without a sample count, a quantile that equals the maximum is omitted. */
 function hasEnoughSamples({ count, ...values }: Quantiles, { name, beyond }: Column): boolean {
   if (beyond === undefined || name === 'p50') return true;
   return count === undefined ? values[name] !== values.max : isToldBy(count, beyond);

@@ -19,8 +19,7 @@ export const setupInWords = ({ world, nodes, rate, seed }: Setup): string =>
   `${worldInWords(world)}, ${plural(nodes, 'node')}, ${plural(rate, 'request')} per second, seed ${seed}`;
 
 /**
- * A sentence for each group of systems with the same timeouts. Results of earlier releases have
- * none.
+ * A sentence for each group of systems with the same timeouts.
  */
 export function timeoutsInWords(
   bySystem: Readonly<Record<string, readonly string[]>> = {},

@@ -2,6 +2,7 @@
 
 import { type Attempt, type Attempts, nodeOf } from '#packages/core/metrics/attempts';
 import { outcomeCodes } from '#packages/core/metrics/outcome-codes';
+import { sum } from '#packages/core/sum';
 import { emptyColumns } from '../kit/pack.ts';
 import { plain, shorten } from '../kit/text.ts';
 import { describe } from '../verdict/evidence.ts';
@@ -62,7 +63,7 @@ function namedOf({ length, invokeNs }: Attempts, named: ReadonlySet<number>) {
   const kept = Uint8Array.from({ length }, (_, at) =>
     named.has(Math.round(invokeNs[at] as number)) ? 1 : 0,
   );
-  return { kept, count: kept.reduce((sum, one) => sum + one, 0) };
+  return { kept, count: sum(kept) };
 }
 
 /**

@@ -12,7 +12,7 @@ import {
   uptimeInWords,
 } from '../kit/availability-text.ts';
 import { claimHeads, claimRows } from '../kit/claim-text.ts';
-import { recoveryOf } from '../kit/fault-name.ts';
+import { recoveryOf, showsAvailability } from '../kit/fault-name.ts';
 import { firingInWords } from '../kit/fault-sentence.ts';
 import { type LatencyTable, latencyTable } from '../kit/latency-table.ts';
 import { hasLeaders } from '../kit/leaders.ts';
@@ -82,7 +82,8 @@ function grid(
   return clean.map((row, at) => `  ${at === 0 ? paint('dim', line(row)) : line(row)}`);
 }
 
-function faultsTable({ faults }: Results, paint: Paint): string[] {
+function faultsTable(results: Results, paint: Paint): string[] {
+  const { faults } = results;
   if (faults.length === 0) return [];
   const shown = faults.slice(0, faultsMax);
   const rows = shown.map((fault) => {
@@ -94,7 +95,12 @@ function faultsTable({ faults }: Results, paint: Paint): string[] {
       duration(fault.timeToFirstOkMs),
       downtimeText(fault.lostMs ?? fault.unavailableMs, fault.availability),
     ];
-    return [...common, ...figures, recoveryOf(fault), downtimeByAccess(fault.availability)];
+    return [
+      ...common,
+      ...figures,
+      recoveryOf(fault, results),
+      downtimeByAccess(fault.availability),
+    ];
   });
   const heads = ['fault', 'start', 'first ok', 'downtime', 'recovery', ''];
   const left = faults.length - shown.length;
@@ -163,14 +169,16 @@ export function consoleSummary(results: Results, options: ConsoleOptions = {}): 
   );
   // A stall may begin after the time that availability covers.
   const scope = results.failure?.by === 'liveness' ? ' during the workload' : '';
+  const isMeasured = showsAvailability(results);
+  const uptime = isMeasured ? `; available ${uptimeInWords(availability)}${scope}` : '';
   return [
     '',
     `${paint(style, `${sign} ${word}:`)} ${plain(sentence)}`,
     ...reasons,
     ...(steps.length === 0 ? [] : ['', ...steps.map((step) => `  ${stepText(step)}`)]),
     '',
-    `  ${outcomesInWords(results)}; available ${uptimeInWords(availability)}${scope}${leadersOf(results)}`,
-    ...readsAndWrites(availability).map(
+    `  ${outcomesInWords(results)}${uptime}${leadersOf(results)}`,
+    ...readsAndWrites(isMeasured ? availability : undefined).map(
       ([name, own]) => `  ${name}: available ${uptimeInWords(own)}`,
     ),
     `  outage threshold ${runThresholdText(availability)}`,

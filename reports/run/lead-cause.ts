@@ -3,7 +3,7 @@
 import type { Anomaly } from '#checkers/checker';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
-import type { EvidenceStep, FoundBy, Harm, Results } from './results.ts';
+import type { EvidenceStep, FoundBy, Results } from './results.ts';
 
 /** `by`: the detector of the failure. A rule protects safety, so a stall may have another cause. */
 export function causeText({ name, brief = [] }: Anomaly, by: FoundBy | undefined): string {
@@ -12,14 +12,23 @@ export function causeText({ name, brief = [] }: Anomaly, by: FoundBy | undefined
   return `${role} (${withoutInvariantId(name)}): ${step.replace(/\.$/, '')}`;
 }
 
-/** Returns the step of the first lead, unless the harm had shown before it. */
+const stepOf = ({ events }: Anomaly) => events?.at(-1) as LogEvent | undefined;
+
+/**
+ * Returns the first lead whose step is no later than a harm. `harmMs` is undefined for a harm that
+ * only the end of the run shows.
+ */
+export const leadBefore = (leads: readonly Anomaly[], harmMs = Infinity): Anomaly | undefined =>
+  leads.find((lead) => (stepOf(lead)?.timeNs ?? -Infinity) / 1e6 <= harmMs);
+
+/** Returns the step that is shown as the cause of a harm, if any. */
 export function causeSteps(
   { checkers, failure }: Pick<Results, 'checkers' | 'failure'>,
-  { betweenMs }: Harm,
+  harmMs: number | undefined,
 ): EvidenceStep[] {
-  const [lead] = checkers['invariants']?.leads ?? [];
-  const event = lead?.events?.at(-1) as LogEvent | undefined;
-  if (!lead || !event || event.timeNs / 1e6 > (betweenMs?.[1] ?? Infinity)) return [];
+  const lead = leadBefore(checkers['invariants']?.leads ?? [], harmMs);
+  const event = lead && stepOf(lead);
+  if (!lead || !event) return [];
   const { node, timeNs, message } = event;
   return [
     {

@@ -10,8 +10,8 @@ import {
   uptimeInWords,
 } from '../kit/availability-text.ts';
 import { claimHeads, claimTitle, evidenceText, statusText } from '../kit/claim-text.ts';
-import { hitOf, recoveryOf } from '../kit/fault-name.ts';
-import { shutdownsInWords } from '../kit/fault-sentence.ts';
+import { recoveryOf, showsAvailability } from '../kit/fault-name.ts';
+import { firingInWords } from '../kit/fault-sentence.ts';
 import { type LatencyTable, latencyTable } from '../kit/latency-table.ts';
 import { hasLeaders } from '../kit/leaders.ts';
 import { outcomesInWords } from '../kit/outcomes.ts';
@@ -89,6 +89,7 @@ function head({ verdict, test, cause, results }: ReportData): string[] {
 
 function facts({ results, test, durationMs }: ReportData): string {
   const { availability, leader, cost } = results;
+  const isMeasured = showsAvailability(results);
   const per = (value: number | null): string => (value === null ? '–' : significant(value));
   const rows: (readonly [string, string])[] = [
     [
@@ -100,8 +101,8 @@ function facts({ results, test, durationMs }: ReportData): string {
     ['operations', outcomesInWords(results)],
     ...(results.client ? [['client', md(clientInWords(results.client))] as const] : []),
     ...(results.load ? [['throughput', loadText(results.load)] as const] : []),
-    ['availability', uptimeInWords(availability)],
-    ...readsAndWrites(availability).map(
+    ['availability', isMeasured ? uptimeInWords(availability) : 'not observed'],
+    ...readsAndWrites(isMeasured ? availability : undefined).map(
       ([name, own]) => [`availability of ${name}`, uptimeInWords(own)] as const,
     ),
     ['outage threshold', runThresholdText(availability)],
@@ -168,8 +169,7 @@ function faults({ results }: ReportData): string[] {
           ? `: ${mdLines(outcome.error)}`
           : '';
     return [
-      md(fault.kind + shutdownsInWords(fault)),
-      `${md(fault.target)} → ${md(hitOf(fault).join(', '))}`,
+      md(firingInWords(fault)),
       duration(fault.startMs),
       measured ? duration(fault.endMs - fault.startMs) : '–',
       `${outcome.kind}${note}`,
@@ -178,14 +178,13 @@ function faults({ results }: ReportData): string[] {
       measured
         ? `${downtimeText(fault.lostMs, fault.availability)}${split === '' ? '' : ` (${split})`}`
         : '–',
-      measured ? md(recoveryOf(fault)) : '–',
+      measured ? md(recoveryOf(fault, results)) : '–',
       measured ? duration(fault.degradedMs ?? null) : '–',
       measured ? duration(fault.catchUpMs ?? null) : '–',
     ];
   });
   const heads = [
     ['fault', 'left'],
-    ['target → hit', 'left'],
     ['start', 'right'],
     ['lasted', 'right'],
     ['outcome', 'left'],

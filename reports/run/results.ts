@@ -38,7 +38,7 @@ export interface RunFailure {
   readonly by: FoundBy;
   readonly name: string;
   readonly explanation: string;
-  /** Identifies it across seeds, nodes and shrinking. Omitted in results of older versions. */
+  /** Identifies it across seeds, nodes and shrinking. */
   readonly signature?: string;
 }
 
@@ -65,6 +65,8 @@ export interface Harm {
   readonly wasNeverWritable?: true;
   /** Omitted if a checker found something worse. */
   readonly crash?: Crash;
+  /** Where and when an assertion of the program failed. */
+  readonly assertion?: { readonly node: string; readonly timeMs: number };
 }
 
 /** One recorded fact on the way to a failure. */
@@ -96,7 +98,7 @@ export interface EvidenceStep {
   readonly index?: number;
   /** What the failing node received, logged or undid before it failed. */
   readonly isLeadUp?: true;
-  /** It characterizes a stall, so even the shortest summary keeps it. */
+  /** It characterizes a stall or a crash, so even the shortest summary keeps it. */
   readonly isDecisive?: true;
   /** The rule that it violates, if it is the step of a lead. */
   readonly lead?: string;
@@ -169,74 +171,102 @@ export interface Trait {
 }
 
 export interface Results {
+  /** The verdict. */
   readonly valid: Valid;
+  /** The exit code of the verdict; see docs/troubleshooting.md#exit-codes. */
   readonly exitCode: number;
   /** Why it is not valid, one sentence each, worst first. */
   readonly reasons: readonly string[];
   /**
-   * Identifies the failure: how it was detected, and which rule it violates. Omitted if nothing
-   * failed, and in results of older versions.
+   * For a failed run: `by` (`checker`, `invariant`, `liveness` or `crash`), the `name` of the
+   * violated property, an `explanation` and its `signature`.
    */
   readonly failure?: RunFailure;
   /** All distinct failures, beginning with `failure`. Omitted like it. */
   readonly failures?: readonly Required<RunFailure>[];
-  /** Omitted in results of older versions. */
+  /**
+   * The traits of the system, each with `name`, `value` and `isDeclared`; see
+   * docs/verdicts.md#traits.
+   */
   readonly traits?: readonly Trait[];
-  /** Omitted if nothing failed, and in results of older versions. */
+  /** For a failed run: what the first screen of its report shows. */
   readonly evidence?: Evidence;
   readonly system: string;
-  /**
-   * The system with its non-default options: `raft:preVote=false`. Omitted in results of older
-   * versions.
-   */
+  /** The system with its non-default options: `raft:preVote=false`. */
   readonly subject?: string;
   readonly workload: string;
   readonly world: 'real' | 'sim';
   readonly seed: number;
+  /** The operations by outcome: `ok`, `fail` and `info`. */
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
-  /**
-   * The failed preconditions among `counts.fail`. They count as responses. Omitted in results of
-   * older versions.
-   */
+  /** The failed preconditions among `counts.fail`. They count as responses. */
   readonly refused?: number;
-  /** The most frequent ones; omitted if there were none. */
+  /**
+   * The five most frequent client errors, each with `error`, `count`, and how many were
+   * `indeterminate`. Omitted if there were none.
+   */
   readonly clientErrors?: readonly ClientError[];
-  /** Omitted for systems without an adapter. */
+  /**
+   * For an adapter: the `kind` of its client (`native` or `key-value`), the operations that were
+   * `emulated`, and the `prefix` of the run's data.
+   */
   readonly client?: ClientUse;
   /**
-   * What each checker, declared invariant and planned fault kind observed. Omitted in results of
-   * older versions.
+   * What each checker, declared invariant and planned fault kind observed; see
+   * docs/verdicts.md#claims.
    */
   readonly claims?: readonly Claim[];
+  /**
+   * By name: `valid`, `reason`, `anomalies` and checker-specific details. An anomaly has a `name`,
+   * an `explanation` and its `operations`. A lost write also has `lostBetweenMs`, and a violated
+   * invariant may have `brief`, the few lines that a terminal shows. `invariants` has the `leads`.
+   */
   readonly checkers: Readonly<Record<string, CheckResult>>;
-  /** By `f`, of successful operations. */
+  /**
+   * By `f`, of successful operations: `p50`, `p90`, `p99`, `p999`, `max`, and `count`, the number
+   * of values.
+   */
   readonly latency: Readonly<Record<string, Quantiles>>;
-  /** Corrected for coordinated omission. Omitted if the clients had no target rate. */
+  /** The latency, corrected for coordinated omission. Omitted if the clients had no target rate. */
   readonly latencyCorrected?: Readonly<Record<string, Quantiles>>;
-  /** By the region of the client, then by `f`. Omitted without regions. */
+  /** The latency by the region of the client, then by `f`. Omitted without regions. */
   readonly latencyByRegion?: Readonly<Record<string, Readonly<Record<string, Quantiles>>>>;
+  /**
+   * `fraction`, `lostMs`, `longestOutageMs`, `isLowerBound`, and the outage threshold as `windowMs`
+   * and `isWindowSet`. All but the threshold also exist for `reads` and `writes`; see
+   * docs/metrics.md#latency-and-availability.
+   */
   readonly availability: Availability;
-  /** Omitted in results of older versions. */
+  /** `throughput` and the `offered` rate, per second, and `warmUpMs`. */
   readonly load?: Load;
+  /**
+   * Each fault with its `kind`, `target`, `resolved`, `begunMs` (the start of its injection, if
+   * that took time), `startMs`, `endMs`, `outcome`, `observation`, `strikes` (each affected node,
+   * its interval, and whether it was the leader), and the metrics of docs/metrics.md#faults.
+   */
   readonly faults: readonly FaultFigures[];
-  /** Omitted in results of older versions. */
+  /** Which faults hit which roles. */
   readonly coverage?: Coverage;
-  /** Null if the nodes left no traces. */
+  /**
+   * The `elections`, and the `changes` of the leader. Both are null if the nodes left no traces.
+   */
   readonly leader: { readonly changes: number | null; readonly elections: number | null };
+  /** The messages, bytes and fsyncs per operation. */
   readonly cost: {
     readonly messagesPerOp: number | null;
     readonly bytesPerOp: number | null;
     readonly fsyncsPerOp: number | null;
   };
   /**
-   * What the nodes used during the workload. Omitted for a running cluster, and in results of older
-   * versions.
+   * What the nodes used during the workload; see docs/metrics.md#resources. Omitted for a running
+   * cluster.
    */
   readonly resources?: Resources;
   /** What the nodes used of `--node-cpu`. */
   readonly nodeCpu?: NodeCpu;
   /** The load on Dissent itself during the workload. Only for real clusters. */
   readonly harness?: HarnessLoad & { readonly bypassedProxies?: boolean };
+  /** For a simulated run: a hash of all events, which is equal for equal executions. */
   readonly traceHash?: string;
   /** The version of the installed server that was tested. */
   readonly systemVersion?: string;

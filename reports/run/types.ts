@@ -29,6 +29,8 @@ export interface TestFacts {
   readonly rate?: number;
   /** The command that repeats the test. */
   readonly command?: string;
+  /** The comparison or campaign to which the run belongs. `report` is relative to its own. */
+  readonly partOf?: { readonly title: string; readonly report: string };
   /** For a simulated program: the best way in which `command` can stop at an event. */
   readonly stopsWith?: 'gdb' | 'dump';
   /** Why some messages are not decoded. */

@@ -2,7 +2,8 @@
 
 import type { ReportData } from '../run/types.ts';
 import { type CitedStep, citedStep } from './blame.ts';
-import { type FileNames, placeKey, placeText } from './places.ts';
+import type { Files } from './glue.ts';
+import { placeKey, placeText } from './places.ts';
 import type { Place, SourceLine, SourceStep } from './types.ts';
 
 const placesShown = 3;
@@ -56,17 +57,22 @@ const keysIn = (steps: readonly SourceStep[]): string[] =>
 
 /**
  * The rarest of the blocks that run only for this type of message. A node that ignores it has none,
- * so then those of any message show where it ends.
+ * so then those of any message show where it ends. The glue's count only if the library has none.
  */
-function handlerOf(steps: readonly SourceStep[], { step, label }: Delivery): Place[] {
+function handlerOf(
+  steps: readonly SourceStep[],
+  { step, label }: Delivery,
+  glue: Files['glue'],
+): Place[] {
   const blocks = [...new Map(step.blocks.map((block) => [placeKey(block), block]))];
   const without = (others: readonly SourceStep[]) => {
     const keys = new Set(keysIn(others));
     return blocks.filter(([key]) => !keys.has(key));
   };
   const own = without(steps.filter(({ received }) => received.every((one) => one.label !== label)));
-  const path =
-    own.length > 0 ? own : without(steps.filter(({ received }) => received.length === 0));
+  const ofAny = without(steps.filter(({ received }) => received.length === 0));
+  const inLibrary = [own, ofAny].map((all) => all.filter(([, { file }]) => file !== glue));
+  const path = [...inLibrary, own, ofAny].find((all) => all.length > 0) ?? [];
   const runs = Map.groupBy(keysIn(steps), (key) => key);
   const countOf = (key: string): number => runs.get(key)?.length ?? 0;
   // Among equals, the last blocks are those that decide.
@@ -77,11 +83,11 @@ function handlerOf(steps: readonly SourceStep[], { step, label }: Delivery): Pla
 function handlerLine(
   steps: readonly SourceStep[],
   delivery: Delivery,
-  names: FileNames,
+  { names, glue }: Files,
 ): SourceLine[] {
   const { step, from, label } = delivery;
   const { node, timeMs } = step;
-  const stack = handlerOf(steps, delivery);
+  const stack = handlerOf(steps, delivery, glue);
   const places = stack.map((place) => placeText(place, names)).join(', ');
   const text = `${node} handled ${label} from ${from} at ${places}`;
   return stack.length === 0 ? [] : [{ kind: 'handler', node, timeMs, stack, text }];
@@ -108,7 +114,7 @@ export interface Exchange {
 export function exchangeOf(
   steps: readonly SourceStep[],
   { text, ...message }: QuotedMessage,
-  names: FileNames,
+  files: Files,
 ): Exchange | undefined {
   const cited = citedStep(steps, { ...message, effects: ['send'] });
   if (cited === undefined) return undefined;
@@ -123,6 +129,6 @@ export function exchangeOf(
   const halves = [counterpartOf(steps, step, delivery), delivery];
   return {
     sent: { step, record },
-    handlers: halves.flatMap((one) => (one ? handlerLine(steps, one, names) : [])),
+    handlers: halves.flatMap((one) => (one ? handlerLine(steps, one, files) : [])),
   };
 }

@@ -4,6 +4,7 @@ import { shorten } from '../kit/text.ts';
 import { type CitedStep, citedStep, type Moment, proximityTo } from './blame.ts';
 import { type FieldChange, fieldChanges, isRegression } from './changes.ts';
 import { exchangeOf, type QuotedMessage } from './exchange.ts';
+import { type Files, fromLibrary, glueFileOf } from './glue.ts';
 import { withoutHarmless } from './harmless.ts';
 import { type FileNames, fileNames, stackText } from './places.ts';
 import type { Place, SourceLine, SourceStep } from './types.ts';
@@ -13,6 +14,8 @@ const changesShown = 2;
 const factsShown = 3;
 /** A change is shown only if it has this fraction of the best score. */
 const minRelativeScore = 0.25;
+/** A change that the glue has made gets this fraction of the score of one in the library. */
+const glueWeight = 0.2;
 
 /**
  * By the name of a failure: the usual names of the fields that it concerns. The first that fits.
@@ -55,7 +58,7 @@ function changeLines(
   steps: readonly SourceStep[],
   failure: string,
   proximity: Proximity,
-  names: FileNames,
+  { names, glue }: Files,
 ): SourceLine[] {
   const [, topic] = topics.find(([failures]) => failures.test(failure)) ?? [];
   const scored = [
@@ -64,7 +67,8 @@ function changeLines(
     .map((alike) => {
       const change = alike.reduce((a, b) => (proximity(b.step) >= proximity(a.step) ? b : a));
       const weight = (topic?.test(change.field) ? 6 : 1) * (isRegression(change) ? 3 : 1);
-      return { change, score: (proximity(change.step) * weight) / Math.sqrt(alike.length) };
+      const share = glue !== undefined && change.stack[0]?.file === glue ? glueWeight : 1;
+      return { change, score: (proximity(change.step) * weight * share) / Math.sqrt(alike.length) };
     })
     .sort((a, b) => b.score - a.score);
   const best = scored.filter(({ score }) => score > minRelativeScore * (scored[0]?.score ?? 0));
@@ -118,7 +122,8 @@ export interface TracedFailure {
 }
 
 /** The changes and effects that lead to the last of the moments. */
-function factLines({ name, moments, steps }: TracedFailure, names: FileNames): SourceLine[] {
+function factLines({ name, moments, steps }: TracedFailure, files: Files): SourceLine[] {
+  const { names } = files;
   const cited = moments.flatMap((moment) => citedStep(steps, moment) ?? []);
   const last = cited.at(-1);
   if (last === undefined) return [];
@@ -132,7 +137,7 @@ function factLines({ name, moments, steps }: TracedFailure, names: FileNames): S
   const effects = [...precedingSnapshot(steps, last, cited.at(-2)), last].flatMap((one) =>
     effectLines(one, names),
   );
-  const changes = changeLines(steps, name, proximity, names).slice(0, factsShown - effects.length);
+  const changes = changeLines(steps, name, proximity, files).slice(0, factsShown - effects.length);
   const others = shown.flatMap((one) => effectLines(one, names));
   const byPlace = new Map([...others, ...effects].map((one) => [stackText(one.stack, names), one]));
   return [...changes, ...(shown.length > 0 ? byPlace.values() : effects)];
@@ -141,23 +146,29 @@ function factLines({ name, moments, steps }: TracedFailure, names: FileNames): S
 /** A held lock explains a stall better than the messages that it leaves without a response. */
 function exchangeLines(
   { moments, quoted = [], steps }: TracedFailure,
-  names: FileNames,
+  files: Files,
 ): SourceLine[] | undefined {
   if (moments.at(-1)?.isLocal) return undefined;
   for (const message of quoted) {
-    const { sent, handlers = [] } = exchangeOf(steps, message, names) ?? {};
-    if (sent && handlers.length > 0) return [...handlers, ...effectLines(sent, names)];
+    const { sent, handlers = [] } = exchangeOf(steps, message, files) ?? {};
+    if (sent && handlers.length > 0) return [...handlers, ...effectLines(sent, files.names)];
   }
   return undefined;
 }
 
 /** In the order of time. */
-export function sourceLines(failure: TracedFailure): SourceLine[] {
-  const places = failure.steps.flatMap(({ records, blocks }) => [
+export function sourceLines(traced: TracedFailure): SourceLine[] {
+  const glue = glueFileOf(traced.steps);
+  const steps = traced.steps.map((step) => ({
+    ...step,
+    records: step.records.map((one) => ({ ...one, stack: fromLibrary(one.stack, glue) })),
+  }));
+  const failure = { ...traced, steps };
+  const places = traced.steps.flatMap(({ records, blocks }) => [
     ...records.flatMap(({ stack }) => stack),
     ...blocks,
   ]);
-  const names = fileNames(places.map(({ file }) => file));
-  const lines = exchangeLines(failure, names) ?? factLines(failure, names);
+  const files = { names: fileNames(places.map(({ file }) => file)), glue };
+  const lines = exchangeLines(failure, files) ?? factLines(failure, files);
   return lines.sort((a, b) => a.timeMs - b.timeMs);
 }

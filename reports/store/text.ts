@@ -1,7 +1,8 @@
 /** Summarizes the latest night's results. */
 
-import { listed, plural } from '../kit/text.ts';
-import type { FindingState, RowVerdict, StorePageData } from './types.ts';
+import { bugCounts, isFailing } from '../bugs/text.ts';
+import { grouped, listed, plural } from '../kit/text.ts';
+import type { RowVerdict, StorePageData } from './types.ts';
 
 const months = [
   'January',
@@ -23,9 +24,6 @@ export const dayInWords = (night: string): string => {
   const [, month, day] = night.split('-').map(Number);
   return `${day} ${months[(month ?? 1) - 1]}`;
 };
-
-export const countOf = ({ findings }: StorePageData, ...states: readonly FindingState[]): number =>
-  findings.filter(({ state }) => states.includes(state)).length;
 
 /** Tests of the latest night, by system. */
 const latestOf = ({ nights, trends }: StorePageData) =>
@@ -53,11 +51,15 @@ export function storeWord(data: StorePageData): {
   readonly tone: StoreTone;
   readonly word: string;
 } {
-  const fresh = countOf(data, 'new', 'back');
-  if (fresh > 0) return { tone: 'violation', word: `${plural(fresh, 'new failure')}.` };
+  const counts = bugCounts(data.bugs);
+  if (counts.new > 0) return { tone: 'violation', word: `${plural(counts.new, 'new bug')}.` };
+  if (data.bugs.some(isFailing))
+    return { tone: 'violation', word: `${plural(counts.open, 'open bug')}.` };
   const { runs, undecided: open } = latestNight(data);
   if (runs === 0) return { tone: 'unknown', word: 'Nothing was tested.' };
-  if (countOf(data, 'known') > 0) return { tone: 'unknown', word: 'No new failures.' };
+  if (counts.known > 0) return { tone: 'unknown', word: 'No new failures.' };
+  if (open === 0 && counts.fixed > 0)
+    return { tone: 'valid', word: `${plural(counts.fixed, 'bug is', 'bugs are')} fixed.` };
   return open > 0
     ? { tone: 'unknown', word: 'Some results are inconclusive.' }
     : { tone: 'valid', word: 'Nothing failed.' };
@@ -70,7 +72,7 @@ export function storeSentence(data: StorePageData): string {
   // Strip the options from system names.
   const names = [...new Set(systems.map(({ system }) => system.replace(/[ :].*/, '')))];
   const whom = names.length > 3 ? plural(names.length, 'system') : listed(names);
-  const ended = failed === 0 ? 'none failed' : `${failed} failed`;
+  const ended = failed === 0 ? 'none failed' : `${grouped(failed)} failed`;
   const what =
     runs === 0 ? 'no test finished' : `${plural(runs, 'test')} of ${whom} ran, and ${ended}`;
   const rest = open === 0 ? '' : ` Without a verdict: ${plural(open, 'entry', 'entries')}.`;

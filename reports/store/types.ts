@@ -1,5 +1,7 @@
 /** The data behind the index page of a results directory (store). Its strings are never markup. */
 
+import type { Bug } from '../bugs/types.ts';
+
 export type StoredKind =
   | 'run'
   | 'comparison'
@@ -51,36 +53,8 @@ export interface TimedRow extends StoredRow {
   readonly time: string;
   /** `2026-12-24`. */
   readonly night: string;
-}
-
-/**
- * - `new`: first seen in the latest night.
- * - `back`: recurred in the latest night after being gone.
- * - `known`: seen in the latest night and before.
- * - `open`: not seen, but its tests have not run often enough since.
- * - `gone`: no longer seen, although its tests ran.
- */
-export type FindingState = 'new' | 'back' | 'known' | 'open' | 'gone';
-
-export interface StoredFinding {
-  /** Stable across nights and stores. */
-  readonly fingerprint: string;
-  /** What `--known` takes. Omitted for results of older versions. */
-  readonly signature?: string;
-  readonly state: FindingState;
-  readonly system: string;
-  /** The detector and the violated property: `checker linearizable`. */
-  readonly title: string;
-  /** From the latest occurrence. */
-  readonly explanation: string;
-  readonly times: number;
-  /** Nights: `2026-12-24`. */
-  readonly first: string;
-  readonly last: string;
-  /** The tests in which it was last seen, in words. */
-  readonly tests: readonly string[];
-  /** The report of the latest occurrence, relative to the store, if it has one. */
-  readonly report?: string;
+  /** The signatures of its failures, for the search. */
+  readonly signatures: readonly string[];
 }
 
 /** One system in one night. */
@@ -111,8 +85,8 @@ export interface StorePageData {
   readonly nights: readonly string[];
   /** The newest first. */
   readonly rows: readonly TimedRow[];
-  /** New ones first, gone ones last. */
-  readonly findings: readonly StoredFinding[];
+  /** The open ones first. */
+  readonly bugs: readonly Bug[];
   /** By name. */
   readonly trends: readonly SystemTrend[];
   /** Unlisted files and folders in the store, with the reason. */

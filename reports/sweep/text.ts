@@ -29,7 +29,7 @@ export function thresholdInWords(
 export const pointsNote =
   'An intensity is not tolerated if throughput falls below 80 % of the offered load, or the leader changes.';
 
-/** `16 runs, simulated, 5 nodes, 200 requests per second, seed 7.`; empty for older results. */
+/** Returns a sentence such as `16 runs, simulated, 5 nodes, 200 requests per second, seed 7.` */
 export const measuredInWords = (result: SweepResult): string => {
   const { nodes, rate, points } = result;
   if (nodes === undefined || rate === undefined) return '';

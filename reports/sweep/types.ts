@@ -11,9 +11,9 @@ export interface SweepPoint {
   readonly at: number;
   /** The fraction of the requests during the fault that got a response before it ended. */
   readonly answered: number;
-  /** Downtime under the fault. Omitted in results of earlier versions. */
+  /** Downtime under the fault. */
   readonly lostMs?: number | undefined;
-  /** The outage threshold of this run; omitted likewise. */
+  /** The outage threshold of this run. */
   readonly outageThresholdMs?: number | undefined;
   /** The leaderships that began during the fault; null if unknown. */
   readonly newLeaders: number | null;
@@ -40,7 +40,6 @@ export interface SweepResult {
   readonly from: number;
   readonly to: number;
   readonly seed: number;
-  /** Like `rate` and `command`, omitted in results of earlier versions. */
   readonly nodes?: number;
   /** Requests per second. */
   readonly rate?: number;

@@ -2,10 +2,15 @@
 
 import type { Stack, StackFrame, ThreadGroup } from './types.ts';
 
-/** The frames of the application or, if it has none, of its libraries. */
+/** A project's copy of the glue is compiled with it, and so looks like the application. */
+const isGlue = ({ place }: StackFrame): boolean => /^dissent(?:[_-]\w+)?\.\w+:/.test(place);
+
+const isOwn = (frame: StackFrame): boolean => frame.origin === 'application' && !isGlue(frame);
+
+/** The frames of the application or, if it has none, of the glue and the libraries. */
 export function ownFrames({ frames }: Stack): readonly StackFrame[] {
-  const own = frames.filter(({ origin }) => origin === 'application');
-  return own.length > 0 ? own : frames.filter(({ origin }) => origin === 'library');
+  const own = frames.filter(isOwn);
+  return own.length > 0 ? own : frames.filter(({ origin }) => origin !== 'runtime');
 }
 
 function calledFrames(stack: Stack): readonly StackFrame[] {
@@ -47,6 +52,23 @@ const idleCalls = /poll|accept|sleep|select|^_*(?:libc_)?(?:recv(?:from|msg)?|re
 export const looksIdle = (stack: Stack): boolean =>
   calledFrames(stack).some(({ name }) => idleCalls.test(name));
 
+/**
+ * Whether it is one of the glue's loops, which wait for clients or commands in every node. The
+ * application's `main` may have called it.
+ */
+function idlesInGlue(stack: Stack): boolean {
+  const first = stack.frames.find((frame) => frame.origin === 'application' || isGlue(frame));
+  return first !== undefined && isGlue(first) && !isBlocked(stack) && !holdsLock(stack);
+}
+
+const transfers =
+  /(?:^|[\W_])(?:(?:recv|read)(?:_exact|_line|_until|_to_end|Full)?|write(?:_all)?|send|connect|Dial)$/i;
+
+/** Whether it waits for one peer, and so serves no other, unlike a thread that accepts or polls. */
+export const waitsForPeer = (stack: Stack): boolean =>
+  waitOf(stack).startsWith('calling') &&
+  calledFrames(stack).some(({ name }) => transfers.test(name));
+
 export function keyOf(stack: Stack): string {
   const own = ownFrames(stack);
   return JSON.stringify([
@@ -58,7 +80,7 @@ export function keyOf(stack: Stack): string {
 }
 
 export const isApplication = (stack: Stack): boolean =>
-  holdsLock(stack) || stack.frames.some(({ origin }) => origin === 'application');
+  holdsLock(stack) || (stack.frames.some(isOwn) && !idlesInGlue(stack));
 
 /**
  * The holders of locks come first, then blocked threads, then those of the application, then the

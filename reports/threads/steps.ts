@@ -13,6 +13,7 @@ import {
   routineNotes,
   waitOf,
   waitsForLock,
+  waitsForPeer,
 } from './groups.ts';
 import type { Stack, StackFrame, ThreadDump, ThreadGroup } from './types.ts';
 
@@ -112,9 +113,15 @@ function blockedGroups(blocked: readonly Alike[], decisive: number): Selection {
 function otherGroups(others: readonly Alike[], observed: number, hasBlocked: boolean): Selection {
   const differs = (same: Alike): boolean => same.length < observed;
   const standsOut = (same: Alike): boolean => differs(same) && !same.some(looksIdle);
+  const awaitsPeer = (same: Alike): boolean => !hasBlocked && same.some(waitsForPeer);
   const unusual = others
-    .filter((same) => differs(same) || same.some(({ count }) => count > 1))
-    .sort((a, b) => Number(standsOut(b)) - Number(standsOut(a)) || a.length - b.length);
+    .filter((same) => differs(same) || awaitsPeer(same) || same.some(({ count }) => count > 1))
+    .sort(
+      (a, b) =>
+        Number(standsOut(b)) - Number(standsOut(a)) ||
+        Number(awaitsPeer(b)) - Number(awaitsPeer(a)) ||
+        a.length - b.length,
+    );
   const chosen = (unusual.length > 0 || hasBlocked ? unusual : others).slice(0, shown.others);
   return {
     texts: chosen.map((same) => `${differs(same) ? 'Only ' : ''}${groupText(same)}`),

@@ -45,10 +45,12 @@ export interface LoggedEvent {
   /** How long a message took. The simulator sets it on delivery, so a lost message has none. */
   latencyNs?: number;
   readonly text: string;
-  /** Of a process or a disk. Releases up to 0.10.0 omit it. */
+  /** What happened to a process or a disk. */
   readonly change?: Change;
   /** Until the log is written: the index of a message among the captured writes. */
   write?: number;
+  /** Until the log is written: a message's size on the network, if it is more than its bytes. */
+  wireBytes?: number;
   /** The `id` of the request to which an event of a program's own client belongs. */
   request?: number;
   /** What a node wrote to another, in base64. */
@@ -131,16 +133,3 @@ export function messageLabel(message: string): string {
     [];
   return shorten(parts.join(' ') || 'data', 24);
 }
-
-/**
- * Earlier versions had a page of their own for the event log. This one takes its place, so that
- * links to it keep working.
- */
-export const eventLogRedirect = `<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<meta http-equiv="refresh" content="0; url=report.html#events">
-<title>Event log</title>
-<p>The events are on the <a href="report.html#events">timeline of the report</a>.</p>
-</html>
-`;

@@ -2,6 +2,7 @@
  * Classifies a failure by what it did to clients, from the checkers' witnesses and the final reads.
  */
 
+import { failedAssertion } from '#checkers/assertions';
 import { type Anomaly, type CheckResult, weightOf } from '#checkers/checker';
 import type { History, Operation } from '#packages/core/history/operation';
 import { type Attempt, attemptsOf } from '#packages/core/metrics/attempts';
@@ -89,6 +90,14 @@ function witnessOf(
   return { ...(before && { before }), observed: blamed, betweenMs: [fromMs, span.toMs] };
 }
 
+/** When an anomaly showed, or else when the last of its operations was recorded. */
+export function shownAtMs(anomaly: Anomaly, history: History): number | undefined {
+  const lastNs = anomaly.operations.reduce((ns, { time }) => Math.max(ns, time), -Infinity);
+  return (
+    witnessOf(anomaly, history).betweenMs?.[1] ?? (lastNs > -Infinity ? lastNs / 1e6 : undefined)
+  );
+}
+
 const writtenBy = ({ f, value }: Operation): unknown =>
   f === 'write' ? value : f === 'cas' && Array.isArray(value) ? value[1] : undefined;
 
@@ -130,12 +139,14 @@ function missesBlamedWrite({ before, observed, source }: Omit<Harm, 'kind'>): bo
  * Undefined if no checker found a violation. Without the history, the final reads are not compared.
  */
 export function harmOf(checkers: Checkers, history: History = []): Harm | undefined {
-  const [, result] = worstChecker(checkers) ?? [];
+  const [checker, result] = worstChecker(checkers) ?? [];
   if (result === undefined) return undefined;
   const [anomaly] = result.anomalies ?? [];
   if (anomaly === undefined) return { kind: 'other' };
   const witness = witnessOf(anomaly, history);
   const found = { ...extentOf(result, anomaly), ...witness, ...sourceOf(witness, history) };
+  const assertion = checker === 'assertions' ? failedAssertion(result, anomaly) : undefined;
+  if (assertion !== undefined) return { kind: 'other', ...found, assertion };
   const { replicas, lostBetweenMs, name } = anomaly;
   if (lostBetweenMs !== undefined) {
     const isDivergent = replicas !== undefined && result['divergent'] === result['lost'];

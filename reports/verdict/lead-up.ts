@@ -25,6 +25,9 @@ const quoteMax = 200;
 /** The time of a crash that a log shows is rounded down to this. */
 const roundingMs = 1;
 
+/** The time of an assertion is converted between clocks, and may lose this much. */
+export const assertionRoundingMs = 0.001;
+
 /** Null, a long ID, or an encoded string. They would crowd out the terms and indices. */
 const opaqueField = / \w+=(?:null|\d{12,}|"[\w+/]+=+"|"[\w+/]{24,}[^"]*")(?=[ }]|$)/g;
 
@@ -256,6 +259,10 @@ export function leadUpSteps(
     );
   if (crash?.timeMs !== undefined) {
     return [...steps, ...crashLeadUp(crash, crash.timeMs, list).filter(isNew)];
+  }
+  if (harm.assertion) {
+    const place = { ...harm.assertion, timeMs: harm.assertion.timeMs + assertionRoundingMs };
+    return inputSteps(lastInputs(place, list), 'the assertion');
   }
   const [outlier] = outliers;
   if (outlier) return [...steps, ...outlierLeadUp(outlier, toMs, events).filter(isNew)];

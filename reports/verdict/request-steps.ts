@@ -6,6 +6,7 @@
 import { duration, listed, plural, shorten } from '../kit/text.ts';
 import type { EvidenceStep } from '../run/results.ts';
 import type { RunEvent } from '../run/types.ts';
+import { assertionRoundingMs } from './lead-up.ts';
 
 const quoteMax = 70;
 const attemptsMax = 4;
@@ -23,6 +24,8 @@ export interface Suspicion {
   readonly isStuck: boolean;
   /** The client that has panicked, if that is the failure. */
   readonly panicked?: string | undefined;
+  /** The node or client whose assertion has failed at `atMs`, if that is the failure. */
+  readonly asserting?: string | undefined;
 }
 
 interface Followed {
@@ -175,15 +178,29 @@ function endSteps(request: Followed, { atMs }: Suspicion): EvidenceStep[] {
   return [...steps, stepOf({ ...begun, timeMs: atMs }, text)];
 }
 
+/** The request that a node was handling at this time. Its input may be no request at all. */
+function handledBy(node: string, atMs: number, all: readonly Followed[]): Followed | undefined {
+  const isNow = (timeMs = Infinity): boolean => Math.abs(timeMs - atMs) <= assertionRoundingMs;
+  const having = (test: (event: RunEvent) => boolean) =>
+    all.findLast(({ events }) => events.some(test));
+  return (
+    having((one) => one.to === node && isNow(one.endMs)) ??
+    having((one) => one.node === node && isNow(one.timeMs))
+  );
+}
+
+function followedFor(suspicion: Suspicion, all: readonly Followed[]): Followed | undefined {
+  const { isStuck, panicked, asserting, atMs } = suspicion;
+  if (isStuck) return all.find(isOpen);
+  if (panicked) return all.findLast(({ begun }) => begun.node === panicked);
+  if (asserting) return handledBy(asserting, atMs, all);
+  return all.toSorted((a, b) => scoreOf(a, suspicion) - scoreOf(b, suspicion)).at(-1);
+}
+
 /** Empty if the program has no own client. */
 export function requestSteps(list: readonly RunEvent[], suspicion: Suspicion): EvidenceStep[] {
-  const all = requestsIn(list, suspicion.atMs);
-  const { isStuck, panicked } = suspicion;
-  const request = isStuck
-    ? all.find(isOpen)
-    : panicked
-      ? all.findLast(({ begun }) => begun.node === panicked)
-      : all.toSorted((a, b) => scoreOf(a, suspicion) - scoreOf(b, suspicion)).at(-1);
+  const all = requestsIn(list, suspicion.atMs + assertionRoundingMs);
+  const request = followedFor(suspicion, all);
   if (request === undefined) return [];
   return [
     ...tellingAttempts(request).flatMap((attempt) => attemptSteps(request, attempt)),

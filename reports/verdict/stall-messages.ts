@@ -20,9 +20,9 @@ interface Stall extends Pick<LivenessEvidence, 'fromMs' | 'toMs'> {
 const fewestRepeats = 3;
 const silentShown = 3;
 
-const quoted = ({ text }: RunEvent): string => `“${shorten(text, 120)}”`;
+export const quoted = ({ text }: RunEvent): string => `“${shorten(text, 120)}”`;
 
-const isResponse = ({ label = '', text }: RunEvent): boolean =>
+export const isResponse = ({ label = '', text }: RunEvent): boolean =>
   /re(?:ply|sp|sult)|_ok$|granted/i.test(label) || /^HTTP \d|\bin_reply_to=/.test(text);
 
 const sendersOf = (messages: readonly RunEvent[]): string =>

@@ -133,15 +133,15 @@ function adviceOf({ checkers, evidence: found }: Results): string[] {
 }
 
 /** By the name of the liveness property. */
-const stalls = (when: string): ReadonlyMap<string, string> =>
+const stalls = (when: string, stopped: string): ReadonlyMap<string, string> =>
   new Map([
     ['healed-cluster-serves', `did not recover ${when}`],
     ['data-is-readable', `could not read some keys ${when}`],
-    ['calm-majority-serves', 'stopped serving requests although a quorum was healthy'],
+    ['calm-majority-serves', `${stopped} although a quorum was healthy`],
     ['requests-are-answered', `left requests without a response ${when}`],
     ['nodes-end-alike', `has replicas that did not converge ${when}`],
     ['calm-leader-stays', `kept changing its leader ${when}`],
-    ['majority-serves', 'stopped serving requests during an outage that it should tolerate'],
+    ['majority-serves', `${stopped} during an outage that it should tolerate`],
     ['returning-node-recovers', 'did not recover when a node returned'],
     ['leases-expire', 'kept a lock held after its lease had ended'],
     ['traffic-is-bounded', 'exceeded the limit on traffic between nodes'],
@@ -153,10 +153,12 @@ const stalls = (when: string): ReadonlyMap<string, string> =>
     ['catch-up-keeps-leader', 'lost its leader whenever a follower caught up'],
   ]);
 
-function stallOf({ system, failure, faults }: Results): string {
+function stallOf({ system, workload, failure, faults }: Results): string {
   if (failure?.by !== 'liveness') return `${system} stopped making progress`;
   const when = faults.length > 0 ? 'after all faults were healed' : 'after the workload';
-  return `${system} ${stalls(when).get(failure.name) ?? `violated the property ${failure.name}`}`;
+  // A system that only elects gets no requests.
+  const stopped = workload === 'election' ? 'had no working leader' : 'stopped serving requests';
+  return `${system} ${stalls(when, stopped).get(failure.name) ?? `violated the property ${failure.name}`}`;
 }
 
 function headlineOf(kind: VerdictKind, results: Results): Headline {

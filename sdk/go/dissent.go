@@ -62,8 +62,6 @@ type IO struct {
 	role    string
 	term    uint64
 	pending map[uint64]bool
-	// hasTimers is whether Dissent accepts the effect "timer".
-	hasTimers bool
 }
 
 func (io *IO) Send(to string, body any) { io.emit("send", "to", to, "body", body) }
@@ -230,7 +228,7 @@ type steppedInput struct {
 	Type, Node, From string
 	Now, Version     int64
 	Body, Cluster    json.RawMessage // Nil if absent.
-	Timers, Client   bool
+	Client           bool
 }
 
 var steppedEffects []byte  // The responses that are not written yet.
@@ -352,7 +350,7 @@ func (io *IO) step(input steppedInput, start func(*IO, Start) Node, isLast bool)
 	case input.Type == "start" && input.Client && steppedStartClient == nil:
 		panic("the adapter declares `client`, but Serve or ServeAsync has no second argument")
 	case input.Type == "start":
-		if io.hasTimers = input.Timers; input.Client {
+		if input.Client {
 			io.emit("client")
 			start = steppedStartClient
 		}
@@ -524,8 +522,6 @@ func parseInput(line []byte, first int) (input steppedInput, end int) {
 			input.Body = value
 		case `"version"`:
 			input.Version = integer(value)
-		case `"timers"`:
-			input.Timers = string(value) == "true"
 		case `"client"`:
 			input.Client = string(value) == "true"
 		case `"network"`:

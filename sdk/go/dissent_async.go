@@ -262,7 +262,7 @@ func (d *asyncDriver) wake() { d.hasTimer = false }
 // reportTimer asks for a wake input at the node's next timer, unless an earlier one is outstanding.
 func (d *asyncDriver) reportTimer() {
 	group, ok := d.group.(interface{ NextTimer() (int64, bool) })
-	if !ok || !d.io.hasTimers || d.hasFailed {
+	if !ok || d.hasFailed {
 		return
 	}
 	when, exists := group.NextTimer()
@@ -365,8 +365,8 @@ func (d *asyncDriver) Flush() {
 		inputs, d.handlers = append(inputs, d.handlers...), nil
 	}
 	d.run(startInOrder(inputs))
-	// These inputs have waited for the start. In tests without timers, they wait for the next batch.
-	if d.io.hasTimers && d.node != nil && len(d.handlers) > 0 {
+	// These inputs have waited for the start.
+	if d.node != nil && len(d.handlers) > 0 {
 		inputs, d.handlers = d.handlers, nil
 		d.run(startInOrder(inputs))
 	}
@@ -521,7 +521,7 @@ type synctestGroup struct {
 
 // serveWithoutOverlay does not return. Only testing.Main gives a program the T that synctest needs.
 func serveWithoutOverlay(serve func(func(*asyncDriver) goroutineGroup)) {
-	fmt.Fprintln(os.Stderr, "This program was built without Dissent's runtime overlay; see docs/async-go.md.")
+	fmt.Fprintln(os.Stderr, "This program was built without Dissent's runtime overlay; see docs/sdk-go.md#the-build.")
 	// Go's own scheduler does not repeat, and the goroutines of a crashed node could not be freed.
 	steppedHasClusters = false
 	// The first Notify creates the runtime's channels for signals, which must be outside all bubbles.
@@ -559,7 +559,7 @@ func (g *synctestGroup) Run(until int64, f func()) bool {
 	select {
 	case <-g.done:
 	case <-time.After(1500 * time.Millisecond):
-		g.driver.unsupported("thread", "a goroutine polls, or waits for a mutex or I/O. Polling and mutexes need the runtime overlay, and this program was built without it (docs/async-go.md)")
+		g.driver.unsupported("thread", "a goroutine polls, or waits for a mutex or I/O. Polling and mutexes need the runtime overlay, and this program was built without it (docs/sdk-go.md#the-build)")
 	}
 	return false
 }

@@ -32,9 +32,6 @@ func ServeLabService(makeRaft, startServer, makeClerk any) {
 	end := raft.In(0).Elem().Elem()
 	prepareLab(end)
 	separateLabCounters(end)
-	if overlay, ok := goOverlay.(interface{ DissentOrderTimers() }); ok {
-		overlay.DissentOrderTimers()
-	}
 	_, isConditional := raft.Out(0).MethodByName("CondInstallSnapshot")
 	raftPackage := strings.TrimSuffix(runtime.FuncForPC(reflect.ValueOf(makeRaft).Pointer()).Name(), ".Make")
 	ServeAsync(func(a *Async, s Start) AsyncNode {

@@ -1,4 +1,4 @@
-// Stalls the goroutines of an async node, so that races inside it can occur; see docs/async-go.md.
+// Stalls the goroutines of an async node, so that races inside it can occur; see docs/sdk-go.md#stalls.
 // It needs dissent_async.go and no edits.
 package main
 

@@ -48,11 +48,7 @@ func dissentProbe(probe func(*dissentTrace)) {
 
 // dissentStep begins the handling of an input, and returns the function that ends it.
 func dissentStep(io *IO, isLast bool) func() {
-	key := io.Name
-	// Older glue has no such field, and gets this tracer too.
-	if cluster := reflect.ValueOf(io).Elem().FieldByName("cluster"); cluster.IsValid() {
-		key += " " + strconv.FormatInt(cluster.Int(), 10)
-	}
+	key := io.Name + " " + strconv.FormatInt(io.cluster, 10)
 	t := dissentTraces[key]
 	if t == nil || t.io != io {
 		t = &dissentTrace{io: io, hasRun: map[int]bool{}, causes: map[string]string{}}

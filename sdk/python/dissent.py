@@ -24,8 +24,6 @@ _Key = tuple[int, str]  # The cluster and the name of a node.
 
 _BYTES_FIELD = "__bytes__"
 _effects: list[str] = []
-# A test that release 0.10.0 or an older one has stored must keep its random numbers.
-_IS_OLD_TEST = os.environ.get("DISSENT_GLUE_REVISION") == "1"
 _crashed: list[object] = []  # The nodes that _free_crashed has yet to free.
 _CRASHED_MAX = 256
 
@@ -206,7 +204,7 @@ class _Generators:
 
     def seed(self, a: Any = None, version: int = 2) -> None:
         """Replaces random.seed."""
-        self._has_chosen = not _IS_OLD_TEST
+        self._has_chosen = True
         self._seed(a, version)
 
     def enter(self, key: _Key, first: dict[str, Any]) -> None:

@@ -171,11 +171,10 @@ class _Incarnation:
         if hasattr(self._node, "flush"):
             self._spawn(self._node.flush)
             self._loop.settle()
-        if self._loop.clock.has_timers:
-            at = self._loop.next_wake()
-            if at < self._wake_at and not self._io._is_muted:
-                self._wake_at = at
-                self._stepped._emit("timer", at=at)
+        at = self._loop.next_wake()
+        if at < self._wake_at and not self._io._is_muted:
+            self._wake_at = at
+            self._stepped._emit("timer", at=at)
 
 
 def serve(
@@ -194,7 +193,7 @@ def serve(
         key = stepped._key
         if key in loops:
             loops[key].crash()
-        clock = Clock(io.now, given["seed"], given.get("timers", False))
+        clock = Clock(io.now, given["seed"])
         loops[key] = Loop(io, clock, given["seed"])
         function = client if client and given.get("client") else main
         return _Incarnation(stepped, io, loops[key], function, given)

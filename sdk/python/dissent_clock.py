@@ -8,18 +8,17 @@ _EPOCH_MS = 1_700_000_000_000
 # Timers that are later than this fire only once, as after a pause of a real process.
 _CATCH_UP = 0.2
 _DAY = 86_400
+# Sums of float seconds are inexact, so a timer within this distance of the target is due.
+_ROUNDING = 5e-10
 
 
 class Clock:
     """`now` is Dissent's time in milliseconds. All other times are in seconds."""
 
-    def __init__(self, now: int, seed: int, has_timers: bool) -> None:
+    def __init__(self, now: int, seed: int) -> None:
         self.now = now
-        # False in the stored tests of releases without `wake`, whose executions must stay the same.
-        self.has_timers = has_timers
         # The loop's time moves from timer to timer, up to the target, which corresponds to `now`.
         self.time = self._target = 1000.0
-        self._rounding = 5e-10 if has_timers else 0.0
         self._monotonic_reads = 0
         # Libraries take seeds and IDs from the date, so its microseconds differ between nodes.
         self._micros = self._first_micros = seed % 400
@@ -35,24 +34,21 @@ class Clock:
         self.time = max(self.time, self._target)
 
     def is_due(self, time: float) -> bool:
-        return time <= self._target + self._rounding
+        return time <= self._target + _ROUNDING
 
     def now_at(self, time: float) -> int:
         """Returns the first later value of `now` at which the time is due, within a day."""
-        delay = min(time - self._target - self._rounding, _DAY)
+        delay = min(time - self._target - _ROUNDING, _DAY)
         return self.now + max(1, math.ceil(delay * 1000))
 
     def read_monotonic(self) -> float:
         """Each reading adds a nanosecond, because libraries divide by an elapsed time."""
-        if self.has_timers:
-            self._monotonic_reads += 1
+        self._monotonic_reads += 1
         return self.time + self._monotonic_reads * 1e-9
 
     def read_date(self) -> float:
         """Each reading adds a microsecond. They are dropped again, so that the nodes agree."""
         date = (_EPOCH_MS + self.now) / 1000 - (self._target - self.time)
-        if not self.has_timers:
-            return date
         is_dropped = self._micros > 900 and date > self._last_date
         self._micros = self._first_micros if is_dropped else self._micros + 1
         self._last_date = date + self._micros * 1e-6

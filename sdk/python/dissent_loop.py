@@ -20,7 +20,7 @@ from dissent_clock import Clock
 
 # More turns of the loop than this at one instant are polling, which must let time pass. A node
 # that has polled once gets a lower limit, which saves CPU time.
-_TURNS_FIRST, _TURNS_LATER, _TURNS_WITHOUT_TIMERS = 10_000, 100, 1000
+_TURNS_FIRST, _TURNS_LATER = 10_000, 100
 # A callback that reads the clock this often is waiting for it, but time passes only between turns.
 _CLOCK_READS_MAX = 200_000
 # A timer below the first delay gets the second, which is the resolution of a real selector.
@@ -111,14 +111,12 @@ class Loop(asyncio.BaseEventLoop):
         super().__init__()
         self.io, self.clock, self.numbers = io, clock, itertools.count()
         # Stands in for the operating system's randomness, whatever seed the library chooses.
-        self.entropy: Any = (
-            random if dissent._IS_OLD_TEST else random.Random(f"{io.name} {seed} {io.now}")
-        )
+        self.entropy: Any = random.Random(f"{io.name} {seed} {io.now}")
         self.failure: BaseException | None = None
         self._clock_reads = 0  # In this turn.
         self._selector, self._clock_resolution = self, 1e-6
         self._turns = 0
-        self._turns_max = _TURNS_FIRST if clock.has_timers else _TURNS_WITHOUT_TIMERS
+        self._turns_max = _TURNS_FIRST
         self._tasks: dict[_Task, None] = {}
         self._failed = _FailedTasks(self)
         self._lost: list[dict[str, Any]] = []
@@ -133,7 +131,7 @@ class Loop(asyncio.BaseEventLoop):
         return self.clock.time + self.count_read("loop.time")
 
     def call_at(self, when: float, *args: Any, **options: Any) -> asyncio.TimerHandle:  # type: ignore[override]
-        if self.clock.has_timers and 0 < when - self.clock.time < _POLLING_DELAY:
+        if 0 < when - self.clock.time < _POLLING_DELAY:
             when = self.clock.time + _SELECTOR_RESOLUTION
         return super().call_at(when, *args, **options)
 
@@ -153,7 +151,7 @@ class Loop(asyncio.BaseEventLoop):
     def advance(self, now: int) -> None:
         """Moves to Dissent's time, and fires the timers on the way."""
         clock = self.clock
-        if now == clock.now and clock.has_timers:
+        if now == clock.now:
             return
         clock.set_now(now)
         self.io.now = now
@@ -183,7 +181,7 @@ class Loop(asyncio.BaseEventLoop):
         """Implements time.sleep: the node's later effects and its inputs wait until it ends."""
         if seconds < 0:
             raise ValueError("sleep length must be non-negative")
-        if not self.clock.has_timers or seconds == 0:
+        if seconds == 0:
             return
         if self.job:
             self.refuse("call", "time.sleep in an executor")
@@ -213,8 +211,7 @@ class Loop(asyncio.BaseEventLoop):
             self.stop()
         elif self._turns > self._turns_max:
             self.stop()
-            if self.clock.has_timers:
-                self._turns_max = _TURNS_LATER
+            self._turns_max = _TURNS_LATER
         elif timeout > 0:
             self.clock.time += timeout
             self._turns = 0
@@ -243,7 +240,7 @@ class Loop(asyncio.BaseEventLoop):
         async def inline() -> object:
             # to_thread passes a partial of Context.run.
             call: list[Any] = [func, *getattr(func, "args", []), *args]
-            if self.clock.has_timers and len(call) > 1 and call[-2] is time.sleep:
+            if len(call) > 1 and call[-2] is time.sleep:
                 await asyncio.sleep(call[-1])
                 return None
             self.job = object()

@@ -113,7 +113,7 @@ def _install_datetime() -> None:
 
         @classmethod
         def utcnow(cls) -> Any:
-            return cls.now(datetime.timezone.utc).replace(tzinfo=None)
+            return cls.now(datetime.UTC).replace(tzinfo=None)
 
     Datetime.__name__ = "datetime"
     # Values such as datetime.min have the original class, which pickle no longer finds by its name.
@@ -263,8 +263,6 @@ def _audit(event: str, args: tuple[Any, ...]) -> None:
     loop = dissent_loop.running
     if loop is None:
         return
-    if dissent._IS_OLD_TEST and event.startswith("os.") and event != "os.fork":
-        return  # Release 0.10.0 allowed these.
     if event in _AUDITED:
         loop.refuse(_AUDITED[event], event.replace("__new__", "socket"))
     if event in _CHANGES_FILE and _CHANGES_FILE[event](*args):

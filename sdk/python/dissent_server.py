@@ -242,7 +242,7 @@ class Replica:
             with suppress(OSError):
                 client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 # Each request is an array of one word, which is its third line.
-                for _, _, line in zip(lines, lines, lines):
+                for _, _, line in zip(lines, lines, lines, strict=False):
                     command = line.decode().strip()
                     if command == "PING":
                         client.sendall(b"+PONG\r\n")

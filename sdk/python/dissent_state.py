@@ -140,7 +140,8 @@ class State:
 
     def _variables(self, function: types.FunctionType) -> Iterator[tuple[str, object]]:
         if is_own_file(function.__code__.co_filename):
-            for name, cell in zip(function.__code__.co_freevars, function.__closure__ or ()):
+            cells = function.__closure__ or ()
+            for name, cell in zip(function.__code__.co_freevars, cells, strict=True):
                 self._holders.append(cell)
                 with contextlib.suppress(ValueError):  # The variable is not assigned yet.
                     yield f".{name}", cell.cell_contents

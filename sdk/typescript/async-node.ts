@@ -130,7 +130,7 @@ const stepping =
     const pending: Pending = { calls: new Map(), writes: [], lastCall: given.seed * 100_000 };
     const io = new IO<Message, Stored>(stepped.name, pending, stepped[outbox]);
     Object.defineProperty(io, 'now', { get: () => stepped.now });
-    const loop = new EventLoop(stepped, 'timers' in given && given.timers === true, given.seed);
+    const loop = new EventLoop(stepped, given.seed);
     let starting: ReturnType<typeof start>;
     let node: Client<Message> | undefined;
     async function receive(from: string, body: unknown): Promise<unknown> {

@@ -42,7 +42,7 @@ export function decode<T>(value: T): T {
   const { [bytesField]: base64, type, data } = fields;
   if (typeof base64 === 'string') return decodeBytes(base64, String(fields['as'])) as T;
   if (type === 'Buffer' && Array.isArray(data) && Object.keys(fields).length === 2) {
-    // A node may also read it as the result of `Buffer.toJSON`, which older glue delivered.
+    // A node may also read it as the result of `Buffer.toJSON`, as plain JSON would deliver it.
     const asJson = { type: { value: type }, data: { value: data } };
     return Object.defineProperties(Buffer.from(data), asJson) as T;
   }

@@ -36,12 +36,9 @@ export interface Current
   readonly written: (path: string) => Promise<void> | undefined;
 }
 
-const fixedLookups = (fixed: readonly FixedAddress[]): Pick<At, 'hostnameOf' | 'nodeAt'> => ({
-  hostnameOf: (node) =>
-    hostNamesOf(fixed, node)[0] ??
-    fixed.find((one) => one.node === node && !['0.0.0.0', '::'].includes(one.host))?.host,
-  nodeAt: (text) => nodeAt(fixed, parseAddress(text) ?? { host: text, port: 0 }),
-});
+const hostnameAmong = (fixed: readonly FixedAddress[], node: string): string | undefined =>
+  hostNamesOf(fixed, node)[0] ??
+  fixed.find((one) => one.node === node && !['0.0.0.0', '::'].includes(one.host))?.host;
 
 /** `plans` lists all members and spares, in order. */
 export function atOf(
@@ -80,7 +77,6 @@ export function atOf(
   const dialled = (node: string): Address =>
     addresses === 'http-proxy' ? (plan.peers[node] as Address) : peer(node);
   return {
-    ...now,
     node: plan.node,
     number,
     potentialNodes: [...plans.keys()],
@@ -88,7 +84,8 @@ export function atOf(
     dir: resolve(machine.path(dataDir)),
     listen: listenersOf(plan),
     listenOf,
-    ...fixedLookups(fixed),
+    hostnameOf: (node) => hostnameAmong(fixed, node),
+    nodeAt: (text) => nodeAt(fixed, parseAddress(text) ?? { host: text, port: 0 }),
     peers: Object.fromEntries(others.map((node) => [node, dialled(node)])),
     peer,
     host: hostOf,
@@ -100,5 +97,7 @@ export function atOf(
       await written(path);
       return resolve(machine.path(path));
     },
+    // Last, because V8 defines each property after a spread in its slow runtime.
+    ...now,
   };
 }

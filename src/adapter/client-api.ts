@@ -158,7 +158,7 @@ export type Clients = {
 
 /**
  * A client in any language, which exchanges JSON lines on stdin and stdout; see
- * docs/client-programs.md.
+ * docs/clients.md#client-programs.
  */
 export interface ClientProgram {
   /**

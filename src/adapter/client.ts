@@ -69,6 +69,8 @@ const stuckMs = 2000;
 const longestTimerMs = 2 ** 31 - 1;
 
 const closedError = 'the connection was closed';
+/** Shared, because a new error captures a stack. */
+const closed = new Error(closedError);
 
 /** The common reason, or each node's if they differ. */
 function summarizeRefusals(refusals: ReadonlyMap<string, string>): string {
@@ -87,8 +89,8 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
   readonly #home: string;
   readonly #dialler: Dialler<Request>;
   readonly #clients = new Map<string, Invoker<Request>>();
-  readonly #closing = new AbortController();
-  /** Rejects each pending wait. A listener on the signal would cost more. */
+  #isClosed = false;
+  /** Rejects each pending wait. */
   readonly #waits = new Set<(reason: unknown) => void>();
   /** Defined once the caller uses `prepare`: the nodes for which calls found no client process. */
   #wanted: Set<string> | undefined;
@@ -117,7 +119,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     const refusals = new Map<string, string>();
     let node = this.#preferredNode;
     for (;;) {
-      if (this.#closing.signal.aborted) return { kind: 'fail', error: closedError };
+      if (this.#isClosed) return { kind: 'fail', error: closedError };
       if (this.#needsStart(node)) {
         if (this.#wanted === undefined) deadlineMs += await this.#start(node);
         else if (!this.#startErrors.has(node)) {
@@ -167,8 +169,8 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
   }
 
   close(): void {
-    this.#closing.abort();
-    for (const reject of this.#waits) reject(this.#closing.signal.reason);
+    this.#isClosed = true;
+    for (const reject of this.#waits) reject(closed);
     for (const node of this.#clients.keys()) this.#disconnect(node);
   }
 
@@ -251,7 +253,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
       return { kind: 'fail', error: error.message };
     }
     this.#disconnect(node);
-    if (this.#closing.signal.aborted) return { kind: 'unknown', error: closedError };
+    if (this.#isClosed) return { kind: 'unknown', error: closedError };
     if (error instanceof UnexplainedResponse)
       this.#dialler.onUnexplained(messageOf(error), error instanceof SuspectResponse);
     if (error instanceof TimedOut) return { kind: 'unknown', error: clientTimeout };
@@ -286,7 +288,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     // Deferred, so that a result that has just arrived wins. `Promise.race` would cost more.
     const reject = (reason: unknown): void => void Promise.reject(reason).catch(first.reject);
     const timer = setTimeout(() => reject(new TimedOut()), Math.max(0, ms));
-    if (this.#closing.signal.aborted) reject(this.#closing.signal.reason);
+    if (this.#isClosed) reject(closed);
     this.#waits.add(reject);
     try {
       return await first.promise;

@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { problemsIn } from '#packages/core/shape';
 import { linesOf, sizeProblems } from '../system-kind/events/problems.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
+import { takesRequests } from '../system-kind/implemented.ts';
 import { mappedIn } from '../system-kind/messages/mapping.ts';
 import { modelFromDescription } from './consistency-model.ts';
 import {
@@ -16,6 +17,7 @@ import {
 } from './problems.ts';
 import type { NodeSetup, Server, System } from './system.ts';
 import { filled } from './template.ts';
+import { adapterOfStage } from './unfinished/adapter.ts';
 import { referenceProblems } from './yaml/check.ts';
 import { grpcProblems } from './yaml/check-grpc.ts';
 import { mappedFieldProblems } from './yaml/check-messages.ts';
@@ -37,6 +39,7 @@ import { dialOf } from './yaml/requests.ts';
 import {
   type Described,
   type DescribedNode,
+  electionsSchema,
   nodeOperations,
   requestsIn,
   yamlSchema,
@@ -149,11 +152,11 @@ export function systemFactory(value: unknown, source: string, execute?: Execute)
     ),
   );
   refuse([
-    ...problemsIn(yamlSchema, value, 'the file'),
+    ...problemsIn(takesRequests(Object(value)) ? yamlSchema : electionsSchema, value, 'the file'),
     ...eventProblems(Object(value).events, source),
     ...logProblems(Object(value).logs, source),
   ]);
-  const described = value as Described;
+  const described = { client: {}, ...Object(value) } as Described;
   const methods =
     described.proto === undefined ? undefined : readMethods([described.proto].flat(), source);
   const grpc = methods && methodFinder(methods);
@@ -167,7 +170,7 @@ export function systemFactory(value: unknown, source: string, execute?: Execute)
     execute,
   };
   checkedSystem(systemOf(adapter, source), source);
-  return () => systemOf(adapter, source);
+  return () => adapterOfStage(systemOf(adapter, source));
 }
 
 export const describedSystem = (value: unknown, source: string): System =>

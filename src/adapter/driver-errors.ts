@@ -10,6 +10,7 @@ import { redact } from '#packages/core/credentials';
 import type { StartContext } from '../system-kind/system.ts';
 import { groupsOf } from './groups.ts';
 import type { Options, System } from './system.ts';
+import { withFields } from './with-fields.ts';
 
 type Connect = (...args: unknown[]) => unknown;
 type Handler = (error: unknown) => boolean;
@@ -99,8 +100,7 @@ export function watched(
     ...(system.groups && { groups: (options: Options) => eachGroup(groupsOf(system, options)) }),
     ...(system.clients && { clients: mapped(system.clients, connecting) }),
   };
-  // Inheriting keeps the methods of a system that is an instance of a class.
-  const result = Object.setPrototypeOf(copy, system) as System;
+  const result = withFields(system, copy);
   originals.set(result, system);
   return result;
 }

@@ -1,6 +1,5 @@
 /** Where an adapter's protocol events come from: `events`, `roleIn` or polls of `leads`. */
 
-import type { SimOptions } from '../sim/test-options.ts';
 import { offerOf } from '../system-kind/events/offer.ts';
 import { hasPattern, patternsOf } from '../system-kind/events/patterns.ts';
 import {
@@ -22,16 +21,11 @@ const timeoutsBeforeRequests = 10;
 /**
  * Whether stepped nodes without a leader have reported no candidacy for long after their start.
  * Many a Paxos elects its first leader only for a request, so the test must begin without one.
- * Stored tests with `bootClocks` have waited for a leader, and must keep their executions.
  */
 export const awaitsRequest = (
   { matches }: Pick<EventRecorder, 'matches'>,
   waitedTimeouts: number,
-  sim?: Pick<SimOptions, 'bootClocks'>,
-): boolean =>
-  waitedTimeouts >= timeoutsBeforeRequests &&
-  !matches.has(roleEvents.candidate) &&
-  !sim?.bootClocks;
+): boolean => waitedTimeouts >= timeoutsBeforeRequests && !matches.has(roleEvents.candidate);
 
 /** The first election rarely takes this many candidacies of each node. */
 const candidaciesPerNode = 3;

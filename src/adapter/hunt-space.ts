@@ -15,9 +15,15 @@ export function huntSpaceOf(system: System, options: Options = {}): HuntSpace {
   return size === undefined ? (declared ?? {}) : { nodes: [size], ...declared };
 }
 
-/** The fault kinds that the adapter lists in `excludeFaults`, given the options of a test. */
+/**
+ * The fault kinds that the adapter lists in `excludeFaults`, given the options of a test. An
+ * unfinished system has no persistence yet, so it is not restarted.
+ */
 export function exclusionsOf(system: System, options: unknown = {}): readonly string[] {
   const { excludeFaults = [] } = system;
-  if (typeof excludeFaults !== 'function') return excludeFaults;
-  return excludeFaults({ ...defaultOptions(system), ...Object(options) });
+  const listed =
+    typeof excludeFaults === 'function'
+      ? excludeFaults({ ...defaultOptions(system), ...Object(options) })
+      : excludeFaults;
+  return system.implemented === undefined ? listed : [...listed, 'kill'];
 }

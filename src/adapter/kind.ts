@@ -16,6 +16,7 @@ import { withEndpoints } from './running/kind.ts';
 import { requireDrivers, requireServer, serverOption } from './server.ts';
 import type { Flag, Options, System } from './system.ts';
 import { userSystem } from './user-system.ts';
+import { withFields } from './with-fields.ts';
 
 /** A hunt starts the same server many times. */
 const warned = perCommand(() => new Set<string>());
@@ -35,7 +36,7 @@ const versionFlag: Flag = {
 function withServerOption(system: System): System {
   if (system.server === undefined) return system;
   const options = { [serverOption(system.server)]: '', ...system.options };
-  return Object.setPrototypeOf({ ...system, options }, system) as System;
+  return withFields(system, { options });
 }
 
 const checked = (system: System, options: z.ZodType<Options>): z.ZodType<Options> =>
@@ -123,6 +124,7 @@ function startedKind(declared: System, file?: string): SystemKind<Options> {
     leaderless: isLeaderless(system),
     leaderOnly: system.leaderOnly,
     stableLeader: system.stableLeader,
+    implemented: system.implemented,
     tolerates: () => system.tolerates,
     controls: (options) => ({
       ...Object.fromEntries(

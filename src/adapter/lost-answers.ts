@@ -30,7 +30,7 @@ const holdResponses: ToxicState = {
   toxic: { kind: 'bandwidth', rateKBps: 0 },
 };
 
-export type ProxiedCluster = Pick<RealCluster, 'nodes' | 'leaders' | 'clientLine'>;
+export type ProxiedCluster = Pick<RealCluster, 'nodes' | 'leaders' | 'setClientLine'>;
 
 type Dial<Request> = AdapterSession<Request>['dial'];
 
@@ -47,16 +47,14 @@ function definiteFailure(error: unknown): string | undefined {
  * The definite failure, if any, that the client reports for a write whose response it cannot get.
  */
 async function failureOf(write: () => Promise<unknown>, cluster: ProxiedCluster, node: string) {
-  const line = cluster.clientLine(node);
-  await line.setToxic(holdResponses);
+  await cluster.setClientLine(node, { enabled: true, toxics: [holdResponses] });
   const failure = write().then(() => undefined, definiteFailure);
   try {
     await Promise.race([failure, delay(heldMs)]);
-    await line.setEnabled(false);
+    await cluster.setClientLine(node, { enabled: false, toxics: [] });
     return await Promise.race([failure, delay(brokenMs, undefined)]);
   } finally {
-    await line.removeToxic(holdResponses.name);
-    await line.setEnabled(true);
+    await cluster.setClientLine(node, { enabled: true, toxics: [] });
   }
 }
 

@@ -21,7 +21,7 @@ import type { ClusterAccess } from '../cluster/real-world.ts';
 import type { Joins } from './joins.ts';
 import { maintenanceOf } from './maintenance.ts';
 import { messageOf } from './mistakes.ts';
-import { Poll } from './poll.ts';
+import { backoffMs, Poll } from './poll.ts';
 import type { At, Options, System } from './system.ts';
 
 /** How the observed state differs from the requested one. */
@@ -36,6 +36,8 @@ interface Time {
 export interface OperatorTiming {
   readonly patienceMs: number;
   readonly pauseMs: number;
+  /** If set, the pause between the polls of one request grows to this. */
+  readonly maxPauseMs?: number | undefined;
   readonly rejoinMs: number;
   /** By default that of the thread's timers. */
   readonly time?: Time;
@@ -47,7 +49,7 @@ const ownTime: Time = {
 };
 
 /** Long enough for an election, or for a new member to catch up. */
-const defaultTiming: OperatorTiming = { patienceMs: 10_000, pauseMs: 100, rejoinMs: 1000 };
+export const defaultTiming: OperatorTiming = { patienceMs: 10_000, pauseMs: 100, rejoinMs: 1000 };
 /** Short, so that `changing` catches a membership change in progress. */
 const pollMs = 5;
 /** The timeout of `members`. */
@@ -476,7 +478,7 @@ export class UserOperator implements Operator {
     patienceMs: number,
     hasExited?: () => boolean,
   ): Promise<Said> {
-    const { pauseMs, rejoinMs } = this.#timing;
+    const { pauseMs, maxPauseMs, rejoinMs } = this.#timing;
     const deadlineMs = this.#time.nowMs() + patienceMs;
     const deadline = () => this.#time.sleep(Math.max(0, deadlineMs - this.#time.nowMs()), false);
     let why: string | undefined;
@@ -484,7 +486,7 @@ export class UserOperator implements Operator {
     const timeout = () =>
       deadline().then(() => Promise.reject(new Error(why ?? `${timeoutTag} in ${patienceMs} ms`)));
     let isAccepted = false;
-    for (;;) {
+    for (let polls = 0; ; polls += 1) {
       try {
         if (!isAccepted) await Promise.race([request(), timeout()]);
         isAccepted = true;
@@ -498,7 +500,7 @@ export class UserOperator implements Operator {
       if (this.#time.nowMs() > deadlineMs)
         return { kind: 'unconfirmed', ...(why === undefined ? seen : { why }) };
       if (hasExited?.()) isAccepted = false;
-      await this.#time.sleep(hasExited?.() ? rejoinMs : pauseMs);
+      await this.#time.sleep(hasExited?.() ? rejoinMs : backoffMs(pauseMs, polls, maxPauseMs));
     }
   }
 

@@ -6,6 +6,10 @@ const firstBackoffMs = 25;
 /** A request that takes longer no longer holds back the next one. */
 const abandonAfterMs = 5_000;
 
+/** Returns a pause that has doubled `times` times from `firstMs`, but not beyond `maxMs`. */
+export const backoffMs = (firstMs: number, times: number, maxMs = firstMs): number =>
+  Math.min(firstMs * 2 ** times, maxMs);
+
 export class PollTimeout extends Error {}
 
 /** Keeps at most one request in flight, and backs off exponentially after failures. */
@@ -45,8 +49,8 @@ export class Poll<T> {
     const settle = (hasFailed: boolean) => (): void => {
       if (this.#last !== request) return;
       this.#failures = hasFailed ? this.#failures + 1 : 0;
-      const backoffMs = Math.min(firstBackoffMs * 2 ** (this.#failures - 1), this.#maxBackoffMs);
-      this.#sharedUntilMs = hasFailed ? this.#now() + backoffMs : 0;
+      const pauseMs = backoffMs(firstBackoffMs, this.#failures - 1, this.#maxBackoffMs);
+      this.#sharedUntilMs = hasFailed ? this.#now() + pauseMs : 0;
     };
     request.then(settle(false), settle(true));
     return request;

@@ -19,9 +19,11 @@ import {
 } from '#packages/core/shape';
 import { clockKinds } from '../cluster/clock-support.ts';
 import { logPatternFields } from '../system-kind/events/log-rules.ts';
+import { hasPattern, patternsOf } from '../system-kind/events/patterns.ts';
 import { sizeProblems } from '../system-kind/events/problems.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
-import { framings } from '../system-kind/message-format.ts';
+import { implementedStages, takesRequests } from '../system-kind/implemented.ts';
+import { declarableFramings } from '../system-kind/message-format.ts';
 import { toleranceSchema } from '../system-kind/tolerance.ts';
 import { programOperations } from './client-program/clients.ts';
 import { hasVersions, localPackage, remotePackage, versionOption } from './go/source.ts';
@@ -31,6 +33,7 @@ import { fixedPortNames, listenConflicts, listenSchema } from './listen/declared
 import { serverOption } from './server.ts';
 import type { Groups, System } from './system.ts';
 import { isCommandLine } from './template.ts';
+import { adapterOfStage } from './unfinished/adapter.ts';
 
 const faultKinds = allowed(z.array(z.enum(shippedKinds)), `a list of ${shippedKinds.join(', ')}`);
 
@@ -160,12 +163,13 @@ export const systemData = {
     z.union([z.string().refine(isCommandLine), z.array(scalar).min(1)]),
     'a command line whose quotes are closed, or a list of its words',
   ),
-  framing: allowed(z.enum(framings), framings.join(', ')),
+  framing: allowed(z.enum(declarableFramings), declarableFramings.join(', ')),
   excludeFaults: faultKinds,
   tolerates: allowed(toleranceSchema, 'minority, backups, none, or a number of nodes'),
   replace: allowed(z.boolean(), 'true, false'),
   leaderless: allowed(z.boolean(), 'true, false'),
   stableLeader: allowed(z.boolean(), 'true, false'),
+  implemented: allowed(z.enum(implementedStages), implementedStages.join(', ')),
   // The smoke test of an adapter writes values of this size.
   maxValueSize: integer(24, 2 ** 32),
   values: allowed(z.enum(['integers', 'strings']), 'integers, strings'),
@@ -308,6 +312,18 @@ function groupProblems(system: System, groups: Groups): readonly string[] {
   ].filter((problem) => problem !== true);
 }
 
+const leaderConflicts = (system: System): readonly (string | true)[] => [
+  system.leaderless !== true ||
+    isLeaderless(system) ||
+    'leaderless contradicts `leads` and `events.leader`',
+  system.leaderOnly === undefined ||
+    !isLeaderless(system) ||
+    'leads is missing: it finds the leader for `leaderOnly`',
+  takesRequests(system) ||
+    hasPattern(patternsOf(system.events), 'leader') ||
+    'events.leader is missing: `implemented: elections` tests nothing but the leaders that it shows',
+];
+
 /** Conflicts between fields that are individually valid. */
 export function conflicts(system: System): readonly string[] {
   const { options = {}, upgrade = {}, flags = [], server } = system;
@@ -348,12 +364,7 @@ export function conflicts(system: System): readonly string[] {
     system.transfer === undefined ||
       !isLeaderless(system) ||
       'leads is missing: it verifies that `transfer` took effect',
-    system.leaderless !== true ||
-      isLeaderless(system) ||
-      'leaderless contradicts `leads` and `events.leader`',
-    system.leaderOnly === undefined ||
-      !isLeaderless(system) ||
-      'leads is missing: it finds the leader for `leaderOnly`',
+    ...leaderConflicts(system),
     system.network !== 'namespaces' ||
       system.engine === undefined ||
       'network: namespaces cannot be combined with engine: a container does not run in the namespace of its node',
@@ -387,7 +398,9 @@ function problemsOf(value: unknown): readonly string[] {
   return [
     ...(shapes.length > 0 ? shapes : conflicts(system)),
     ...(has('command', 'groups', 'endpoints') ? [] : ['command is missing']),
-    ...(has('connect', 'clients', 'clientProgram') ? [] : ['connect is missing']),
+    ...(has('connect', 'clients', 'clientProgram') || !takesRequests(system)
+      ? []
+      : ['connect is missing']),
     ...(has('clientProgram') && has('connect', 'clients')
       ? ['clientProgram cannot be combined with connect or clients']
       : []),
@@ -402,5 +415,5 @@ export const notASystem = (source: string, problems: readonly string[]): BadInpu
 export function checkedSystem(value: unknown, source: string): System {
   const problems = problemsOf(value);
   if (problems.length > 0) throw notASystem(source, problems);
-  return value as System;
+  return adapterOfStage(value as System);
 }

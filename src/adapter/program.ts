@@ -40,7 +40,7 @@ import { fixedAddresses } from './listen/declared.ts';
 import { routeRedirects } from './listen/redirects.ts';
 import { LogFiles } from './log-files.ts';
 import { adapterError, describeWithStack, isUserFile, Mistake } from './mistakes.ts';
-import { type OperatorHooks, userOperator } from './operator.ts';
+import { defaultTiming, type OperatorHooks, userOperator } from './operator.ts';
 import { Poll, PollTimeout } from './poll.ts';
 import { accepts } from './probes.ts';
 import { type Account, accountOf } from './run-as.ts';
@@ -77,6 +77,8 @@ export interface UserProgramOptions {
   /** Whether the nodes run on the local host. */
   readonly isLocal: boolean;
   readonly isSimulated?: boolean;
+  /** The pause to which the operator's polls back off. By default they keep their first pause. */
+  readonly maxPollMs?: number | undefined;
   readonly faultyDisks: boolean;
   readonly faultyClocks?: boolean | undefined;
   readonly network?: NetworkKind | undefined;
@@ -289,7 +291,8 @@ class Nodes implements UserProgram, OperatorHooks {
 
   operator(cluster: ClusterAccess): Operator {
     this.#wipe = cluster.wipe;
-    return userOperator(this.#options.system, this, cluster);
+    const { system, maxPollMs } = this.#options;
+    return userOperator(system, this, cluster, { ...defaultTiming, maxPauseMs: maxPollMs });
   }
 
   async erase(node: string): Promise<void> {

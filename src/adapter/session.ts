@@ -112,8 +112,9 @@ async function openFirst<T>(
   what: string,
   open: (node: string) => Promise<T>,
 ): Promise<T> {
+  const nodes = target.nodes();
   try {
-    return await open(target.nodes()[0] ?? '');
+    return await open(nodes.find((node) => target.isUp(node)) ?? nodes[0] ?? '');
   } catch (error) {
     const isBug = !target.external || isAdapterBug(error);
     throw failure(

@@ -6,7 +6,8 @@
 import type { Address } from '#packages/core/address';
 import type { Events, PresetName } from '../system-kind/events/events.ts';
 import type { LogPatterns } from '../system-kind/events/log-rules.ts';
-import type { Framing } from '../system-kind/message-format.ts';
+import type { ImplementedStage } from '../system-kind/implemented.ts';
+import type { DeclaredFraming } from '../system-kind/message-format.ts';
 import type { Tolerance } from '../system-kind/tolerance.ts';
 import type { ClientSide } from './client-api.ts';
 
@@ -22,9 +23,9 @@ export type Options = Readonly<Record<string, string | number | boolean>>;
 
 /** A node, with its addresses, its folder and helpers. */
 export interface At {
-  /** `n1`, `n2`, ... */
+  /** The node's name, such as `n2`. */
   readonly node: string;
-  /** 1, 2, ... */
+  /** The node's number, such as 2. */
   readonly number: number;
   /** The name of its group; `node` in a system without `groups`. */
   readonly group: string;
@@ -43,7 +44,10 @@ export interface At {
    * from the first start.
    */
   readonly hasStarted?: boolean;
-  /** True with `--world sim`, where a request to a node costs more CPU time than on a real one. */
+  /**
+   * True with `--world sim`, where a request to a node costs more CPU time than on a real one.
+   * `options.serverVersion` then has the version of an installed `server`.
+   */
   readonly isSimulated?: boolean;
   /** The system's options for this node. */
   readonly options: Options;
@@ -56,7 +60,8 @@ export interface At {
    */
   readonly home?: string | undefined;
   /**
-   * The addresses on which its program must listen: `client`, `peer`, and those in `System.ports`.
+   * The addresses on which its program must listen, each as `{ host, port }`: `client`, `peer`, and
+   * those in `System.ports`.
    */
   readonly listen: Readonly<Record<string, Address>> & {
     readonly client: Address;
@@ -82,12 +87,12 @@ export interface At {
    */
   peer(node: string, port?: string): Address;
   /**
-   * Without `addresses: 'per-link'`: the host at which all nodes, including this one, reach a node.
-   * Its ports are those of `listen`.
+   * In namespaces, and with `shared` or `http-proxy`: the host at which all nodes, including this
+   * one, reach a node. Its ports are those of `listen`.
    */
   host(node: string): string;
   /**
-   * Without `addresses: 'per-link'`: a node's port on that host, by default that of its `peer`
+   * In the same modes as `host`: a node's port on that host, by default that of its `peer`
    * listener.
    */
   port(node: string, listener?: string): number;
@@ -97,13 +102,15 @@ export interface At {
   write(file: string, text: string): Promise<string>;
   /**
    * Runs a command to completion on the node's host, as the node's `user`. Its output goes to
-   * `init.log`. Rejects unless it exits with 0.
+   * `init.log`, or in simulation to the report's timeline. Rejects on a non-zero exit code, or
+   * after 120 s or `startTimeoutMs`, whichever is longer.
    */
   run(command: readonly string[]): Promise<void>;
 }
 
 /** The status that a node reports. */
 export interface Status {
+  /** Whether this node is the leader. It is the only required property. */
   readonly leads: boolean;
   /**
    * In a system with several primaries: the shard that this node leads. Terms are compared only
@@ -114,10 +121,14 @@ export interface Status {
   readonly answer?: string;
   /** The current leader, if this node knows it. */
   readonly leader?: string | undefined;
+  /** The term that this node knows. */
   readonly term?: number;
   /** Its commit index. All nodes must converge to the same one at the end of the run. */
   readonly committed?: number;
-  /** Cumulative since its process started. Used for the cost per operation. */
+  /**
+   * `bytesSent`, `fsyncs`, `bytesPersisted` and optionally `messagesSent`, since its process
+   * started. They give the cost per operation.
+   */
   readonly counters?: {
     readonly messagesSent?: number;
     readonly bytesSent: number;
@@ -233,7 +244,7 @@ export interface Server {
   readonly requiredVersion?: string;
 }
 
-/** A Go server that Dissent builds; see docs/simulate-go.md. */
+/** A Go server that Dissent builds; see docs/simulate-programs.md#go-servers. */
 export interface GoServer {
   /**
    * Its package main: a directory that begins with `.`, relative to the adapter's file, or
@@ -449,8 +460,8 @@ export interface System extends NodeSetup, ClientSide {
   readonly envelope?: string | readonly string[];
   /** A command that decodes the messages of simulated nodes for reports: see docs/messages.md. */
   readonly decoder?: string | readonly string[];
-  /** The length prefix of the messages on a TCP connection between nodes. */
-  readonly framing?: Framing;
+  /** The length prefix of the messages between nodes, or `connection` if each has its own. */
+  readonly framing?: DeclaredFraming;
   /**
    * Parses a role change from a line of a node's output, so that reports show the exact elections.
    * If omitted, they are inferred by polling `leads`.
@@ -534,6 +545,11 @@ export interface System extends NodeSetup, ClientSide {
    * default, only frequent elections fail a test.
    */
   readonly stableLeader?: boolean;
+  /**
+   * What an unfinished system can do so far: `elections` gets no requests, and neither it nor
+   * `replication` is restarted. If omitted, everything is tested.
+   */
+  readonly implemented?: ImplementedStage;
   /** The largest value that the system stores, in bytes of JSON. No test sends a larger one. */
   readonly maxValueSize?: number;
   /**

@@ -8,6 +8,8 @@ export interface BudgetClock {
   after(ms: number, expire: () => void): Disposable | undefined;
   /** Called at the start of each run in this thread. */
   onRun?(): void;
+  /** Advances a clock that counts work instead of time. */
+  readonly spend?: (workMs: number) => void;
 }
 
 /** The longest delay of a timer. */

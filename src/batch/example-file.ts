@@ -7,10 +7,14 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+/** Returns the absolute path of a file of the package. */
+export const packageFile = (file: string): string =>
+  fileURLToPath(new URL(file, import.meta.resolve('dissent/package.json')));
+
 /** The file if it exists, else the package's file of that name, if any. */
 function shippedFile(file: string): string {
   if (existsSync(file)) return file;
-  const shipped = fileURLToPath(new URL(file, import.meta.resolve('dissent/package.json')));
+  const shipped = packageFile(file);
   return existsSync(shipped) ? shipped : file;
 }
 

@@ -16,10 +16,12 @@ import { shortPath } from '#packages/core/short-path';
 import { gapTexts } from '#reports/kit/claim-text';
 import { plain, plural } from '#reports/kit/text';
 import { exitCodeOfMany, type Verdict } from '../run/analyze/verdict.ts';
+import type { Circumstances } from '../run/folder/folder.ts';
 import { evidenceOf, type Recorded, readRecorded, workloadEndNs } from '../run/folder/recorded.ts';
 import { runInMemory } from '../run/run-in-memory.ts';
 import { type RunOptions, runTest } from '../run/run-test.ts';
 import type { TestSpec } from '../run/spec/spec.ts';
+import { evidenceIn } from '../run/witness.ts';
 import { coverageFields } from './formats/hunt-coverage.ts';
 
 /** What the check of a run found. These fields are stored in `results.jsonl`. */
@@ -72,6 +74,21 @@ export interface MeasuredRun {
   /** When nodes became leaders, in ns; empty if they do not report it. */
   readonly electedNs: readonly number[];
   readonly check: RunCheck;
+  readonly verdict: Verdict;
+  /** When the violation showed, if that is known. */
+  readonly failedAtMs?: number | undefined;
+  /** How long the harness of a real run was stalled in each second. */
+  readonly harnessLag?: Circumstances['harnessLag'];
+  /** The run folder, if it was kept. */
+  readonly folder?: string;
+  /** The Toxiproxy of a real run, and the version of an installed server. */
+  readonly proxy?: string | undefined;
+  readonly version?: string | undefined;
+}
+
+interface MeasuredOptions extends RunOptions {
+  /** Whether a real run keeps its folder even if it passes. */
+  readonly keepsFolder?: boolean;
 }
 
 /** The attempts of a run of this test, with its outage threshold. */
@@ -86,7 +103,7 @@ export const attemptsIn = (
     outageThresholdMs,
   });
 
-export const measuredRun = (spec: TestSpec, options: RunOptions): Promise<MeasuredRun> =>
+export const measuredRun = (spec: TestSpec, options: MeasuredOptions): Promise<MeasuredRun> =>
   ({ sim: inMemory, real: inFolder })[spec.world](spec, options);
 
 async function inMemory(spec: TestSpec, options: RunOptions): Promise<MeasuredRun> {
@@ -103,27 +120,51 @@ async function inMemory(spec: TestSpec, options: RunOptions): Promise<MeasuredRu
     core: 'all',
     allowsStalls: true,
   });
-  const measured = { history: run.history, leaderships: [], electedNs: run.electedNs ?? electedNs };
+  const { history, version } = run;
+  const measured = {
+    history,
+    version,
+    verdict,
+    leaderships: [],
+    electedNs: run.electedNs ?? electedNs,
+  };
   if (verdict.kind !== 'failed' || signal?.aborted === true) {
     return { ...measured, check: checkOf(verdict, claims) };
   }
   // A simulation is deterministic, so a second run leaves the folder and the report of this one.
   const { folder } = await runTest(spec, options);
   const check = checkOf(verdict, claims, folder);
-  if (run.ended === 'exhausted') return { ...measured, check };
+  if (run.ended === 'exhausted') return { ...measured, check, folder };
   // A broken invariant has cut the first run short.
-  return { ...(await measuredIn(await readRecorded(folder))), leaderships: [], check };
+  return {
+    ...(await measuredIn(await readRecorded(folder))),
+    leaderships: [],
+    check,
+    verdict,
+    folder,
+  };
 }
 
-async function inFolder(spec: TestSpec, options: RunOptions): Promise<MeasuredRun> {
+async function inFolder(spec: TestSpec, options: MeasuredOptions): Promise<MeasuredRun> {
   const { folder, results, verdict } = await runTest(spec, { ...options, allowsStalls: true });
   const recorded = await readRecorded(folder);
   const measured = await measuredIn(recorded);
-  if (verdict.kind !== 'failed') rmSync(folder, { recursive: true });
-  return { ...measured, check: checkOf(verdict, results.claims, folder) };
+  const { proxy, version, originNs, harnessLag } = recorded.circumstances;
+  const isKept = verdict.kind === 'failed' || options.keepsFolder === true;
+  if (!isKept) rmSync(folder, { recursive: true });
+  return {
+    ...measured,
+    check: checkOf(verdict, results.claims, folder),
+    verdict,
+    failedAtMs: evidenceIn(results, recorded.history, originNs)?.untilMs,
+    ...(isKept && { folder }),
+    harnessLag,
+    proxy: proxy?.startsWith('none') ? undefined : proxy,
+    version,
+  };
 }
 
-async function measuredIn(recorded: Recorded): Promise<Omit<MeasuredRun, 'check'>> {
+async function measuredIn(recorded: Recorded): Promise<Omit<MeasuredRun, 'check' | 'verdict'>> {
   const { leaderships } = await evidenceOf(recorded);
   const electedNs = leaderships.map(({ startMs }) => startMs * 1e6);
   return { history: recorded.history, leaderships, electedNs };

@@ -1,6 +1,5 @@
 /** A pool of worker threads that run one job at a time each. */
 
-// A default import: Node 20 lacks flushCompileCache, and must load far enough to report that.
 import module from 'node:module';
 import { parentPort, Worker } from 'node:worker_threads';
 import { defaultCompileCache } from '#packages/core/compile-cache';
@@ -83,6 +82,15 @@ export class Pool<Job, Answer> implements AsyncDisposable {
     return promise;
   }
 
+  get isIdle(): boolean {
+    return this.#busy.size + this.#queue.length === 0;
+  }
+
+  /** Lets the process exit although the threads remain. A thread's next job reverts that. */
+  unref(): void {
+    for (const worker of this.#all) worker.unref();
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closed = true;
     await Promise.all(this.#all.splice(0).map((worker) => this.#stop(worker)));
@@ -102,6 +110,7 @@ export class Pool<Job, Answer> implements AsyncDisposable {
       const worker = this.#idle.pop() as Worker;
       const waiting = this.#queue.shift() as Waiting<Job, Answer>;
       this.#busy.set(worker, waiting);
+      worker.ref();
       worker.postMessage(waiting.job);
     }
   }

@@ -10,6 +10,7 @@ import {
   fstatSync,
   mkdirSync,
   openSync,
+  readFileSync,
   readSync,
   rmSync,
 } from 'node:fs';
@@ -19,9 +20,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { maskOption } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
-import { refuseNewer, stamped } from '#packages/core/format';
+import { stamped } from '#packages/core/format';
 import { formatFields } from '#packages/core/format-fields';
 import { shellWord } from '#packages/core/shell-word';
+import { migratedBatchLine, migratedDocument } from '../run/folder/migrate/index.ts';
 import { runFiles } from '../run/folder/run-files.ts';
 import { replaceFile } from '../run/folder/whole-files.ts';
 import { resultsFile } from './file-names.ts';
@@ -32,7 +34,7 @@ const headSchema = z.looseObject({
   startedAt: z.string(),
   /** The request. A folder holds the results of only one batch. */
   asked: z.record(z.string(), z.unknown()),
-  /** Identifies the code under test. Omitted for built-in algorithms, and by earlier releases. */
+  /** Identifies the code under test. Omitted for built-in algorithms. */
   programDigest: z.string().optional(),
   /** The command line that started the batch. Omitted if it was started through the library. */
   command: z.array(z.string()).optional(),
@@ -73,8 +75,7 @@ export async function readHead(folder: string): Promise<BatchHead> {
     );
   }
   for await (const first of linesOf(folder)) {
-    refuseNewer(first, file);
-    const head = headSchema.safeParse(first);
+    const head = headSchema.safeParse(migratedDocument(first, file));
     if (head.success) return head.data;
     break;
   }
@@ -88,12 +89,19 @@ export async function* storedResults<Result>(
 ): AsyncGenerator<StoredResult<Result>> {
   const seen = new Set<string>();
   for await (const value of linesOf(folder)) {
-    const line = lineSchema.safeParse(value).data;
+    const line = lineSchema.safeParse(migratedBatchLine(value)).data;
     const result = schema.safeParse(line?.result);
     if (line === undefined || !result.success || seen.has(line.job)) continue;
     seen.add(line.job);
     yield { ...line, result: result.data };
   }
+}
+
+/** Replaces the head, so that the batch continues with another request. Its results stay. */
+export function replaceHead(folder: string, head: BatchHead): void {
+  const file = join(folder, resultsFile);
+  const lines = readFileSync(file, 'utf8').split('\n');
+  replaceFile(file, lines.with(0, JSON.stringify(head)).join('\n'));
 }
 
 export interface ResultsOptions<Result> {
@@ -122,7 +130,7 @@ function refuseOther<Result>(head: BatchHead, options: ResultsOptions<Result>): 
   if (head.programDigest === programDigest) return;
   if (head.programDigest === undefined) {
     onTrouble?.(
-      `warning: an earlier release stored ${folder} without the program's version, so its results may be of other code`,
+      `warning: ${folder} was stored without the program's version, so its results may be of other code`,
     );
     return;
   }

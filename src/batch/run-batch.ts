@@ -19,7 +19,7 @@ export interface Batch<Job, Result> {
    */
   run(job: Job): Promise<Result | undefined>;
   /** Receives a stored result when the batch is resumed. */
-  restore(result: Result): void | Promise<void>;
+  restore(result: Result, job: string): void | Promise<void>;
 }
 
 export interface BatchOptions<Result> {
@@ -72,7 +72,7 @@ export async function runBatch<Job, Result>(
   const done = new Set<string>();
   for await (const { job, result, seconds: until } of results?.earlier() ?? []) {
     done.add(job);
-    await batch.restore(result);
+    await batch.restore(result, job);
     watch.startAt(until);
   }
   let failure: Error | undefined;

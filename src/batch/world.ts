@@ -24,16 +24,3 @@ export function worldOf(
     systems.get(name.replace(/:.*/, ''))?.simulated !== undefined;
   return network === undefined && names.every(canBeSimulated) ? 'sim' : 'real';
 }
-
-/** Throws BadInput for `--guided` or `--corpus` without simulation. */
-export function refuseGuidedRealRuns(flags: {
-  readonly world: string;
-  readonly guided?: boolean;
-  readonly corpus?: string;
-}): void {
-  const isGuided = flags.guided === true || flags.corpus !== undefined;
-  if (!isGuided || worldKinds.get(flags.world)?.isDeterministic !== false) return;
-  throw new BadInput(
-    `${flags.guided ? '--guided' : '--corpus'} is for --world sim: real runs do not record their states`,
-  );
-}

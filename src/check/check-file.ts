@@ -26,6 +26,7 @@ import {
   validateHistory,
 } from '#packages/core/history/index';
 import { invocationCounts } from '#packages/core/history/long';
+import { sum } from '#packages/core/sum';
 import { checkSuccesses } from '../run/rules/min-successes.ts';
 import { fittingModels } from './fitting-models.ts';
 import { withInitialValues, withNumberOrText } from './hints.ts';
@@ -276,8 +277,7 @@ async function readValid(
   return read;
 }
 
-const invocationsIn = (history: History): number =>
-  [...invocationCounts(history).values()].reduce((sum, count) => sum + count, 0);
+const invocationsIn = (history: History): number => sum(invocationCounts(history).values());
 
 /**
  * If the model refuses an operation, the error names the file and the models that would accept it.
@@ -323,7 +323,7 @@ async function draw(
   const page =
     evidence === undefined
       ? renderHistoryHtml({ title, model, history, result })
-      : historyPage(title, history, evidence);
+      : historyPage(title, history, evidence, result.anomalies);
   const unwritten = writePage(visualize, page);
   if (unwritten === undefined || result.valid === false) return unwritten;
   const verdict = result.valid === true ? 'valid' : 'inconclusive';

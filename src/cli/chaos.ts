@@ -17,11 +17,10 @@ import { concludeCampaign } from '../batch/chaos/summary/write.ts';
 import { mergeCampaigns, readCampaign, rebased } from '../batch/formats/merge-campaigns.ts';
 import { requireIntegers } from '../batch/require-integers.ts';
 import { systemsGiven } from '../batch/system-argument.ts';
-import { refuseGuidedRealRuns } from '../batch/world.ts';
 import { foldersOf } from '../store/entries.ts';
 import { newCommand } from './command.ts';
 import { type SearchFlags, searchOptions, shardOf, withSearchOptions } from './hunt-options.ts';
-import { list, minutes, seconds } from './options.ts';
+import { list, minutes, number, seconds } from './options.ts';
 import { applyDeclaredWorld, enterProject, findProjectFile } from './project.ts';
 import {
   outageThresholdOption,
@@ -38,6 +37,7 @@ interface Flags
     RunFlags,
     Required<Pick<ChaosInput, 'world' | 'keep' | 'minutes'>> {
   readonly groups?: string[];
+  readonly rate?: number;
   readonly shrinkBudget?: number;
   readonly outageThreshold?: number;
 }
@@ -62,12 +62,14 @@ async function run(
   const { world, keep, minutes, groups, machine, shrinkBudget: shrinkBudgetSeconds } = flags;
   requireIntegers(0, { seed: flags.seed });
   requireIntegers(1, { workers: flags.workers });
-  refuseGuidedRealRuns(flags);
+  if (flags.corpus !== undefined && world === 'real') {
+    throw new BadInput('--corpus is for the simulated hunts of a campaign.\nnext: add --world sim');
+  }
   const { shard, words: chosen } = shardOf(flags, shell);
   const input = {
     systems: given.length === 0 ? ['raft', 'paxos'] : given,
     ...searchOptions(flags),
-    ...withoutUndefined({ outageThresholdMs: flags.outageThreshold }),
+    ...withoutUndefined({ outageThresholdMs: flags.outageThreshold, rate: flags.rate }),
     ...withoutUndefined({ world, keep, minutes, groups, machine, shrinkBudgetSeconds, shard }),
   };
   const { words: _, ...options } = runOptions(flags, shell);
@@ -165,6 +167,11 @@ export function chaosCommand(): Command {
       'a workload name or file; if omitted, simulated hunts vary it, and real runs use the default; see docs/nightly.md (default: register)',
     );
   return withRunOptions(withSearchOptions(command))
+    .option(
+      '--rate <ops>',
+      'operations per second in every test (default: 200 in the real runs of a fault group, otherwise chosen per seed)',
+      number,
+    )
     .option('--keep <which>', 'run folders to keep: all, or failures', chaosDefaults.keep)
     .option(
       '--shrink-budget <seconds>',

@@ -15,15 +15,14 @@ import { systemsGiven } from '../batch/system-argument.ts';
 import { buildSpec } from '../run/spec/build-spec.ts';
 import { subjectOf } from '../run/spec/subjects.ts';
 import { newCommand } from './command.ts';
-import { machineOption, milliseconds, number } from './options.ts';
+import { list, machineOption, milliseconds, number } from './options.ts';
 import { enterProject, findProjectFile } from './project.ts';
+import { isScorecard, runScorecard, type ScorecardFlags } from './scorecard.ts';
 import { resumeOption, resumeOptions, runOptions } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
-import { showPlan, type TestFlags, testRequest, withTestOptions } from './test-options.ts';
+import { showPlan, testRequest, withTestOptions } from './test-options.ts';
 
-interface Flags extends TestFlags {
-  readonly rounds: number;
-  readonly machine?: string;
+interface Flags extends ScorecardFlags {
   readonly capacity?: boolean;
   readonly maxP99?: number;
   readonly vary?: string;
@@ -44,6 +43,7 @@ async function run(
   flags: Flags,
   command: Command,
 ): Promise<Outcome> {
+  if (isScorecard(given, flags)) return runScorecard(shell, given, flags, command);
   const names = await namesOf(given, flags, command);
   const { capacity, maxP99: maxP99Ms } = flags;
   const vary = flags.vary === undefined ? undefined : parseDimension(flags.vary);
@@ -103,6 +103,7 @@ export const compareCommand = (): Command =>
   withTestOptions(
     newCommand(
       'compare',
+      'dissent compare raft paxos --nemesis standard --world sim',
       'dissent compare raft paxos --nemesis partition,kill,pause --rounds 5 --time 15 --seed 3',
       'dissent compare raft raft:preVote=false --nemesis partition --rounds 5',
       'dissent compare raft paxos --capacity --max-p99 50 --nemesis kill',
@@ -110,14 +111,19 @@ export const compareCommand = (): Command =>
       'dissent compare store/raft-register/2026-01-31T12-00-00.000 latest',
     ).argument(
       '[systems...]',
-      'systems (see `dissent list`) as in raft:preVote=false, adapter files, or stored runs: folders, latest, names. --capacity and --vary need only one. A missing one is the nearest dissent.yaml',
+      'systems (see `dissent list`) as in raft:preVote=false, adapter files, or stored runs or scorecards: folders, latest, names. --nemesis standard, --capacity and --vary need only one. A missing one is the nearest dissent.yaml',
     ),
   )
     .option(
       '--rounds <n>',
-      'runs of each system; if omitted, a simulation adds rounds until it is decided',
+      'runs of each system; if omitted, a simulation adds rounds until it is decided, and a scorecard has 5 simulated rounds or 1 real one',
       number,
       fewestRounds,
+    )
+    .option(
+      '--scenario <names>',
+      'the scenarios of a scorecard, as names or files; --nemesis standard runs all the standard ones; see docs/scorecard.md',
+      (text, earlier?: string[]) => [...(earlier ?? []), ...list(text)],
     )
     .option(
       '--capacity',

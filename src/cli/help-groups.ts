@@ -27,7 +27,7 @@ export const optionGroups: HelpGroups = {
     ),
     ...flags('variations attempts seed world sim-options workers shard skip-build'),
   ],
-  Search: flags('guided corpus coverage failures shrink-budget runs-per-candidate explore'),
+  Search: flags('corpus coverage failures shrink-budget runs-per-candidate explore'),
   Debugging: flags('env dump gdb gdb-port at inspect log-stderr log-net-send log-net-recv'),
   Input: flags('format map independent no-independent'),
   Workload: [
@@ -38,7 +38,7 @@ export const optionGroups: HelpGroups = {
   ],
   Faults: [
     ...flags(
-      'nemesis groups ways intensity interval nemesis-interval schedule fault from to target',
+      'nemesis scenario groups ways intensity interval nemesis-interval schedule fault from to target',
     ),
     ...flags('require final-checks dry-run'),
   ],

@@ -46,7 +46,6 @@ export interface SearchFlags
   readonly seed: number;
   readonly shard?: string;
   readonly workers?: number;
-  readonly guided?: boolean;
   readonly corpus?: string;
   readonly known?: string[];
   readonly resume?: string;
@@ -83,12 +82,8 @@ export const withSearchOptions = (command: Command): Command =>
       'run every nth seed, starting with the ith; auto reads the shard from the scheduler or CI system, see docs/github-action.md (default: 1/1)',
     )
     .option(
-      '--guided',
-      'count the states that the tests reach, and say whether a longer hunt would reach more (simulation only)',
-    )
-    .option(
       '--corpus <dir>',
-      'keep crash points and the tests that reach rare states here, and continue from those of earlier hunts (in simulation, implies --guided)',
+      'keep crash points here, continue from those of earlier hunts, and run the tests that are stored here',
     )
     .option(
       '--known <file>',
@@ -119,7 +114,7 @@ export function searchOptions(flags: SearchFlags) {
       'regions',
       'nodeCpu',
     ]),
-    ...pickFields(flags, ['seed', 'workers', 'guided', 'corpus', 'known']),
+    ...pickFields(flags, ['seed', 'workers', 'corpus', 'known']),
     systemOptions: Object.keys(named).length === 0 ? systemOptions : { ...systemOptions, ...named },
     consistencyModels: flags.consistencyModel,
     faultFiles: flags.fault,

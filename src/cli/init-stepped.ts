@@ -4,10 +4,8 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { BadInput } from '#packages/core/errors';
-import { pickFields } from '#packages/core/fields';
 import { printLine } from '#packages/core/invocation';
 import { shellWord } from '#packages/core/shell-word';
-import { readUserYaml } from '#packages/core/user-files/yaml';
 import { plain } from '#reports/kit/text';
 import { describedSystem } from '../adapter/described.ts';
 import { nodeFolder } from '../adapter/sdk/files.ts';
@@ -18,8 +16,8 @@ import { maelstromSchema } from '../adapter/yaml/maelstrom.ts';
 import { steppedSchema } from '../adapter/yaml/stepped.ts';
 import { maelstromAdapter } from '../systems/maelstrom/adapter.ts';
 import type { MaelstromDraft } from './draft/glues.ts';
-import { type Glue, glues, languages, threadsNode } from './draft/glues.ts';
-import { nameOfFolder, treeAt } from './draft/inspect.ts';
+import { type Glue, glues, languages } from './draft/glues.ts';
+import { treeAt } from './draft/inspect.ts';
 import {
   chooseGlue,
   isSingleDecree,
@@ -29,7 +27,6 @@ import {
 } from './draft/library.ts';
 import { maelstromText, steppedText } from './draft/node-text.ts';
 import { socketsText } from './draft/sockets-text.ts';
-import { fields } from './draft/text.ts';
 import { sourceText, type Tree } from './draft/toolchain.ts';
 import { checkAdapterFile, checkCommand, refuseToReplace, writeAdapter } from './init-files.ts';
 import { updateGlue } from './init-update.ts';
@@ -151,22 +148,10 @@ export function writeMaelstrom(file: string, name: string, node: MaelstromDraft)
 }
 
 /**
- * Release 0.9.0 gave a node with threads no adapter, but a file of events that its user extends.
+ * Updates the glue of an existing node. Returns false if the arguments ask for a new draft instead.
+ * Throws BadInput.
  */
-function writeThreadsAdapter(file: string, name = nameOfFolder(dirname(file))): void {
-  const own = join(dirname(file), nodeFolder, 'events.yaml');
-  const events =
-    existsSync(own) &&
-    `${fields(pickFields(Object(readUserYaml(own, 'the events')), ['events', 'logs']))}\n`;
-  if (events) printLine(`copying ${own} into ${file}; keep it for your stored repros`);
-  writeMaelstrom(file, name, { ...threadsNode(), ...(events && { events }) });
-}
-
-/**
- * Updates the glue of an existing node, and gives one with threads the adapter that it lacks.
- * Returns false if the arguments ask for a new draft instead. Throws BadInput.
- */
-export function updateNode(given: string | undefined, wanted?: string, name?: string): boolean {
+export function updateNode(given: string | undefined, wanted?: string): boolean {
   const file = given ?? projectFiles.find((one) => existsSync(one)) ?? projectFile;
   const [root, hasAdapter] = [dirname(file), existsSync(file)];
   const glue = glues.find((one) => one.name === wanted || one.language === wanted);
@@ -177,14 +162,6 @@ export function updateNode(given: string | undefined, wanted?: string, name?: st
   if (!copies.some(({ path }) => !glue || languages[glue.language].sources.test(path)))
     return false;
   const isUpdated = updateGlue(copies, file);
-  if (
-    !hasAdapter &&
-    existsSync(join(root, nodeFolder, 'src/dissent_threads.rs')) &&
-    (isUpdated || !given || glue)
-  ) {
-    writeThreadsAdapter(file, name);
-    return true;
-  }
   if (!isUpdated && used.length > 0)
     throw new BadInput(`${file} is there already, and its glue is up to date`);
   return isUpdated;

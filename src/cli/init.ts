@@ -13,7 +13,6 @@ import { readUserJson } from '#packages/core/user-files/json';
 import { plain } from '#reports/kit/text';
 import { describedSystem } from '../adapter/described.ts';
 import { setIfEqual } from '../adapter/resp.ts';
-import { driverVersion } from '../adapter/server.ts';
 import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
 import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
@@ -123,7 +122,10 @@ const clients: Readonly<Record<string, (path: string, project?: Project) => read
   ],
 };
 
-const grpcLines = ({ read, write }: GrpcRequests): readonly string[] => [
+const grpcLines = ({ read, write, others }: GrpcRequests): readonly string[] => [
+  ...(others.length > 0
+    ? [`  # TODO: check these methods; ${others.join(', ')} would also fit.`]
+    : []),
   `  read: ${inline(read)}`,
   `  write: ${inline(write)}`,
   '  refused: []     # responses that guarantee that the request was not executed, such as [{ has: not the leader }]; never a timeout',
@@ -212,7 +214,7 @@ function writeExample(file: string): string {
 
 const exampleAdapter = 'kv.yaml';
 
-/** Drafted gRPC requests are left to `adapter`, since protobufjs may not be installed yet. */
+/** Drafted gRPC requests are left to `adapter`, which also needs the imports of their files. */
 const withoutRequests = { proto: undefined, client: { program: 'true' } };
 
 /** Containers may have settings that no adapter can, such as one host name for all. */
@@ -251,9 +253,7 @@ function printObjection({ server, others, objection }: Project): void {
   const rest = others.length === 0 ? '' : ', and no other program is one';
   const program = server.name ?? server.source;
   printLine(
-    plain(
-      `note: ${program} seems to be no node's server, since it ${objections[objection]}${rest}`,
-    ),
+    plain(`note: ${program} seems to be no node's server, since ${objections[objection]}${rest}`),
   );
 }
 
@@ -271,11 +271,11 @@ function printProject(project: Project): void {
   printLine(plain(`found ${manifest} and ${found}`));
   printObjection(project);
   if (deployment) {
-    const { file, nodes, envFiles } = deployment;
+    const { file, nodes } = deployment;
     const what = nodes.length > 1 ? `${nodes.length} nodes` : 'its command';
     printLine(plain(`found ${what} in ${file}`));
-    for (const one of envFiles)
-      printLine(plain(`note: the draft has the variables of ${one}; remove any secret`));
+    if (/compose/i.test(file))
+      printLine('note: the draft may have values from .env or `env_file`; remove any secret');
   }
   if (
     server.words[0] === 'python3' &&
@@ -345,6 +345,7 @@ function writeIfNode(project: Project, name = project.name): boolean {
     printLine(
       `found a Paxos with its own sockets that decides one value; if it has a log, run: ${glue}`,
     );
+    printLine(`  to test its algorithm without them, run: npx dissent init --stepped ${language}`);
     writeSingleDecree(project, name);
     return true;
   }
@@ -375,18 +376,14 @@ function writeIfNode(project: Project, name = project.name): boolean {
 function ownProtocolCluster(project: Project): string | undefined {
   const library = project.deployment && libraryIn(project, treeAt('.'));
   if (!library?.lacksClientApi || !/compose/.test(project.deployment?.file ?? '')) return undefined;
-  const glue = `npx dissent init node.yaml --stepped ${library.language}`;
+  const { glue: fitting } = chooseGlue(library.language, treeAt('.'), true);
+  const glue = `npx dissent init node.yaml --stepped ${fitting.name}`;
   printLine(`note: its server has its own protocol; for the algorithm alone, run: ${glue}`);
   return clientLanguageFor(library.language);
 }
 
-const installCommand = ({ grpc }: Project, file: string): string | undefined =>
-  grpc && !driverVersion('protobufjs', file) && !driverVersion('protobufjs')
-    ? 'npm install protobufjs'
-    : undefined;
-
 async function run(given: string | undefined, flags: Flags): Promise<void> {
-  if (!describesServer(flags) && updateNode(given, flags.stepped, flags.name)) return;
+  if (!describesServer(flags) && updateNode(given, flags.stepped)) return;
   if (flags.stepped !== undefined) {
     const file = given ?? projectFile;
     const name = flags.name ?? inspectProject(dirname(file))?.name ?? usual.name;
@@ -436,7 +433,7 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
     );
   }
   const edit = text.includes('# TODO') ? `edit the lines marked TODO in ${file}, then run: ` : '';
-  const first = project ? installCommand(project, file) : clientBuildIn(folder, client);
+  const first = project ? undefined : clientBuildIn(folder, client);
   printLine(`next: ${edit}${checkCommand(file, first)}`);
 }
 

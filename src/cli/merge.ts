@@ -9,6 +9,7 @@ import { documentText } from '#packages/core/format';
 import { lcovOf } from '#packages/core/source-coverage';
 import { huntSummary } from '#reports/hunt/console';
 import { renderHunt } from '#reports/hunt/html';
+import { byBug } from '../batch/bugs/hunt-bugs.ts';
 import {
   type HuntResult,
   huntExitCode,
@@ -57,7 +58,7 @@ async function resultOf(path: string): Promise<HuntResult> {
 function writeFiles(shell: Shell, merged: HuntResult, { out, report }: Flags): void {
   if (out !== undefined) writeUserFile(out, documentText(merged));
   if (report !== undefined) {
-    const html = renderHunt(merged, (page) => relative(dirname(report), page));
+    const html = renderHunt(byBug(merged), (page) => relative(dirname(report), page));
     writeUserFile(report, html);
   }
   const written = out ?? report;
@@ -71,7 +72,7 @@ async function run(shell: Shell, given: readonly string[], flags: Flags): Promis
   const paths = foldersOf(given, 'hunt');
   const parts = paths.map(async (file) => ({ file, result: await resultOf(file) }));
   const { merged, missing } = merge(await Promise.all(parts));
-  for (const line of huntSummary(merged)) shell.line(line);
+  for (const line of huntSummary(byBug(merged))) shell.line(line);
   writeVerdict(merged.valid, () => writeFiles(shell, merged, flags));
   if (missing > 0) shell.line(`${missing} of ${paths.length + missing} shards are missing`);
   return { result: merged, exitCode: huntExitCode(merged) };

@@ -2,8 +2,8 @@
 
 import { basename } from 'node:path';
 import type { Command } from 'commander';
-import type { PlaygroundData } from '#src/builtin/playground/data';
-import { renderPlayground } from '#src/builtin/playground/html';
+import type { PlaygroundData } from 'dissent-study/playground/data';
+import { renderPlayground } from 'dissent-study/playground/html';
 import { recordRepro } from '../batch/hunt/builtin/record-repro.ts';
 import { readSimulatedRepro } from '../batch/hunt/repro/repro.ts';
 import { newCommand } from './command.ts';

@@ -21,6 +21,7 @@ import {
   type SearchOptions,
   searchAfter,
 } from '../batch/replay/fresh-search.ts';
+import { saveOtherFailures } from '../batch/replay/other-failure.ts';
 import type { ReproRuns } from '../batch/replay/repro-runs.ts';
 import type { CheckedFolder } from '../run/analyze/analyze.ts';
 import {
@@ -95,11 +96,12 @@ export async function simulatedVerdict(
   const { folder, results: own } = checked;
   const results =
     known.length === 0 ? own : withoutKnown(shell, own, (await outcomeIn(checked, known)).verdict);
+  const options = { knownFailures: known, variations, signal: shell.signal, out: folder };
+  for (const line of (await saveOtherFailures([runs], options)).values()) shell.line(plain(line));
   if (results.valid === false || !needsSearch(runs))
     return concluded(shell, runs, { folder, results });
   const status = statusLine(shell.stream);
   if (shell.stream.isTTY) status.phase('the variations pass: searching from fresh seeds');
-  const options = { knownFailures: known, variations, signal: shell.signal, out: folder };
   const searches = await searchAfter([runs], options).finally(() => status.end());
   const failure = searches.get(runs)?.failure;
   if (failure !== undefined) shell.line(failureLines(failure).join('\n'));

@@ -4,18 +4,18 @@
  */
 
 import type { Command } from 'commander';
-import { BadInput } from '#packages/core/errors';
-import { renderReproduced } from '#reports/reproduced/html';
-import { criterion, tolerance, total } from '#reports/reproduced/text';
-import type { ReproducedExperiment } from '#reports/reproduced/types';
-import { catalogue } from '../batch/findings/index.ts';
 import {
   type Experiment,
   experiments,
   introduction,
   type Reproduced,
   results,
-} from '../batch/papers/index.ts';
+} from 'dissent-study/papers';
+import { BadInput } from '#packages/core/errors';
+import { renderReproduced } from '#reports/reproduced/html';
+import { criterion, tolerance, total } from '#reports/reproduced/text';
+import type { ReproducedExperiment } from '#reports/reproduced/types';
+import { catalogue } from '../batch/findings/index.ts';
 import { newCommand } from './command.ts';
 import { jsonObject, number } from './options.ts';
 import { type FindingFlags, reproduceFindings } from './reproduce-findings.ts';

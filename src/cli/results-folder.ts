@@ -4,8 +4,9 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { printError } from '#packages/core/invocation';
+import { storeNames } from '../run/folder/run-files.ts';
 
-const [usual, alternative] = ['store', 'dissent-store'];
+const [usual, alternative] = storeNames;
 
 const sources =
   '*.{c,cc,cpp,h,hpp,cs,clj,erl,ex,go,hs,java,kt,js,cjs,mjs,ts,ml,proto,py,rb,rs,scala,swift,zig}';

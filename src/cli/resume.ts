@@ -6,10 +6,12 @@ import { realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { BadInput } from '#packages/core/errors';
+import { raiseRounds } from '../batch/compare/more-rounds.ts';
 import { resumingFile } from '../batch/file-names.ts';
 import { readHead } from '../batch/results-file.ts';
 import { newCommand } from './command.ts';
 import { entries } from './commands.ts';
+import { number } from './options.ts';
 import { jsonOption } from './shared-options.ts';
 
 /** Keeps `store prune` from deleting the folder. */
@@ -24,7 +26,13 @@ function markAsResuming(folder: string): Disposable | undefined {
   return { [Symbol.dispose]: () => rmSync(marker, { force: true }) };
 }
 
-async function run(folder: string, { json }: { readonly json: boolean }): Promise<void> {
+interface Flags {
+  readonly json: boolean;
+  readonly rounds?: number;
+}
+
+async function run(folder: string, { json, rounds }: Flags): Promise<void> {
+  if (rounds !== undefined) await raiseRounds(folder, rounds);
   const { command: [name, ...words] = [] } = await readHead(folder);
   const entry = entries.find((one) => one.name === name);
   if (entry === undefined) {
@@ -42,7 +50,17 @@ async function run(folder: string, { json }: { readonly json: boolean }): Promis
 }
 
 export const resumeCommand = (): Command =>
-  newCommand('resume', 'dissent resume store/hunt/latest', 'dissent resume store/latest')
+  newCommand(
+    'resume',
+    'dissent resume store/hunt/latest',
+    'dissent resume store/latest',
+    'dissent resume store/latest --rounds 10',
+  )
     .argument('<folder>', 'the folder of the interrupted command, which contains `results.jsonl`')
+    .option(
+      '--rounds <n>',
+      'add rounds to a comparison, also a finished one, up to this total',
+      number,
+    )
     .addOption(jsonOption())
     .action(run);

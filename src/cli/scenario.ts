@@ -2,13 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
+import { narrate } from 'dissent-study/scenario/narrate';
+import { parseScenario } from 'dissent-study/scenario/parse';
+import { playScenario } from 'dissent-study/scenario/play';
 import { BadInput } from '#packages/core/errors';
 import { readUserText } from '#packages/core/user-files/text';
 import { renderScenario } from '#reports/scenario/html';
 import { exampleFile } from '../batch/example-file.ts';
-import { narrate } from '../builtin/scenario/narrate.ts';
-import { parseScenario } from '../builtin/scenario/parse.ts';
-import { playScenario } from '../builtin/scenario/play.ts';
 import { newCommand } from './command.ts';
 import { jsonOption } from './shared-options.ts';
 import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';

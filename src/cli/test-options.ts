@@ -99,7 +99,7 @@ export const withTestOptions = (command: Command): Command =>
   withRunOptions(withWorkload(withOwnParts(command)))
     .option(
       '--nemesis <kinds>',
-      'fault kinds to inject, such as partition,kill,pause, or all (default: none)',
+      'fault kinds to inject, such as partition,kill,pause, or all; for compare also standard (default: none)',
       list,
     )
     .option('--intensity <how>', 'calm, normal, or hell (overlapping faults) (default: normal)')

@@ -172,7 +172,11 @@ export function testCommand(): Command {
       list,
     )
     .addOption(systemOptionsOption())
-    .option('--hosts <names>', 'run each node on its own host over ssh; see docs/hosts.md', list);
+    .option(
+      '--hosts <names>',
+      'run each node on its own host over ssh; see docs/network.md#remote-hosts',
+      list,
+    );
   command.option(...machineOption);
   addSystemFlags(command);
   const specific =

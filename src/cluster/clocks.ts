@@ -5,6 +5,7 @@
 
 import { Claims } from '#nemesis/world/claims';
 import { combinedRate, slowestRate } from '#nemesis/world/clock-rate';
+import type { TimerReading } from '#nemesis/world/meters';
 import { all, serial } from '#nemesis/world/serial';
 import type { ClockReading, Node, World } from '#nemesis/world/world';
 import { Unavailable } from '#nemesis/world/world';
@@ -21,6 +22,7 @@ export interface NodeClock {
   restore(rate: number): Promise<void>;
   /** Whether the program has ever read the skewed clock; undefined if that is not known. */
   wasRead?(): Promise<boolean | undefined>;
+  timers?(): TimerReading;
 }
 
 /** `nodes` is empty if the system does not support clock faults; `reason` then says why. */

@@ -148,6 +148,7 @@ const metersOf = (
 ): Meters => ({
   hasForeignServer: (node) => foreignServers.has(node),
   hasReadClock: async (node) => clocks.get(node)?.wasRead?.(),
+  timers: (node) => clocks.get(node)?.timers?.(),
   disk: async (node) => disks.get(node)?.disk.read(),
   strayFiles: async (node) => disks.get(node)?.disk.strayFiles?.(),
 });

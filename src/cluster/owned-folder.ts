@@ -7,7 +7,6 @@ import { hash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isAlive } from '#packages/process-clock/proc';
 
 const swept = new Set<string>();
 
@@ -22,21 +21,37 @@ function processSpace(): string {
   return hash('sha256', `${hostname()} ${namespace} ${process.getuid?.()}`).slice(0, 8);
 }
 
-function removeAbandoned(parent: string, prefix: string): void {
+/** Only ESRCH proves it. A process may live although its entry in /proc cannot be read. */
+function isGone(pid: number): boolean {
   try {
-    for (const name of readdirSync(parent).filter((one) => one.startsWith(prefix))) {
-      if (!isAlive(Number.parseInt(name.slice(prefix.length), 10)))
-        rmSync(join(parent, name), { recursive: true, force: true });
+    process.kill(pid, 0);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+  }
+}
+
+/** Removes the folders of dead processes, whatever their purpose, which may never recur. */
+function removeAbandoned(parent: string, space: string): void {
+  const owned = new RegExp(`^dissent-[a-z]+-${space}-(\\d+)-[A-Za-z\\d]{6}$`);
+  try {
+    for (const entry of readdirSync(parent, { withFileTypes: true })) {
+      const [, pid] = owned.exec(entry.name) ?? [];
+      if (pid !== undefined && entry.isDirectory() && isGone(Number(pid)))
+        rmSync(join(parent, entry.name), { recursive: true, force: true });
     }
   } catch {
     // A folder that stays does no harm to this process.
   }
 }
 
-/** Creates a folder, which the caller removes. The first call removes those of dead processes. */
+/**
+ * Creates a folder, which the caller removes. The first call removes those of dead processes, so it
+ * must hold nothing that is kept for the user. `purpose` is one word in lower case.
+ */
 export function ownedFolder(purpose: string, parent: string = tmpdir()): string {
-  const prefix = `dissent-${purpose}-${processSpace()}-`;
-  if (!swept.has(join(parent, prefix))) removeAbandoned(parent, prefix);
-  swept.add(join(parent, prefix));
-  return mkdtempSync(join(parent, `${prefix}${process.pid}-`));
+  const space = processSpace();
+  if (!swept.has(parent)) removeAbandoned(parent, space);
+  swept.add(parent);
+  return mkdtempSync(join(parent, `dissent-${purpose}-${space}-${process.pid}-`));
 }

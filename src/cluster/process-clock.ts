@@ -4,6 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { TimerReading } from '#nemesis/world/meters';
 import { serial } from '#nemesis/world/serial';
 import { type ClockReading, type Node, Unavailable } from '#nemesis/world/world';
 import {
@@ -30,6 +31,7 @@ import type { Clocks } from '#packages/process-clock/state';
 import { descendantsOf } from '#packages/process-clock/tree';
 import { runOnExit } from './exit-cleanup.ts';
 import type { Environment, ExternalClock } from './outer-clock.ts';
+import { ProcessTimers } from './process-timers.ts';
 
 /** CLOCK_REALTIME, rounded down to ms. */
 const wallNowNs = (): bigint => BigInt(Date.now()) * 1_000_000n;
@@ -62,6 +64,7 @@ export class ProcessClock implements ExternalClock {
   readonly #node: Node;
   readonly #group: Freezable;
   readonly #serialize = serial();
+  readonly #timers = new ProcessTimers();
   #wall: LinearClock = trueClock;
   #rate = unitRate;
   /** Whether the clock has ever been changed. */
@@ -104,6 +107,10 @@ export class ProcessClock implements ExternalClock {
     return this.#wasRead;
   }
 
+  timers(): TimerReading {
+    return this.#timers.read(this.#group.pid);
+  }
+
   async #collectReads(): Promise<void> {
     const end = this.#endWatch;
     this.#endWatch = undefined;
@@ -128,6 +135,7 @@ export class ProcessClock implements ExternalClock {
   }
 
   async cleanUp(): Promise<void> {
+    this.#timers.stop();
     const preload = this.#preload;
     this.#preload = undefined;
     await preload?.remove();
@@ -161,8 +169,11 @@ export class ProcessClock implements ExternalClock {
     // with the exact instant of a new rate.
     this.#publish();
     await setGroupClock(this.#group, wanted, fromNow);
-    if (isNewRate) this.#publish();
-    if (isNewRate) await delay(rateDelayMs);
+    if (isNewRate) {
+      this.#publish();
+      await delay(rateDelayMs);
+      this.#followRate();
+    }
     const startError = this.#startError;
     this.#startError = undefined;
     if (startError !== undefined) throw new Error(startError);
@@ -200,6 +211,11 @@ export class ProcessClock implements ExternalClock {
 
   async #apply(): Promise<void> {
     await setGroupClock(this.#group, { wall: this.#wall, rate: this.#rate });
+    this.#followRate();
+  }
+
+  #followRate(): void {
+    this.#timers.follow(this.#group.pid, rateOf(this.#wall));
   }
 
   /** Reads the clock back from the process's memory. */

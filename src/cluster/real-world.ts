@@ -189,7 +189,7 @@ export interface ClusterOptions<View extends NodeView> extends NetworkOptions {
 
 export interface RealCluster<View extends NodeView = NodeView>
   extends World,
-    Pick<Network, 'clientLine' | 'evidence' | 'cutPackets'>,
+    Pick<Network, 'setClientLine' | 'evidence' | 'cutPackets'>,
     AsyncDisposable {
   /** Where clients reach the node: its proxy. */
   clientAddress(node: Node): Address;
@@ -221,7 +221,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
   readonly usage: RealCluster['usage'];
   readonly evidence: Network['evidence'];
   readonly cutPackets: Network['cutPackets'];
-  readonly clientLine: Network['clientLine'];
+  readonly setClientLine: Network['setClientLine'];
   readonly links: World['links'];
   readonly limitsEachConnection: boolean | undefined;
   readonly processes: World['processes'];
@@ -263,7 +263,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
     this.usage = parts.usage;
     this.evidence = parts.network.evidence;
     this.cutPackets = parts.network.cutPackets;
-    this.clientLine = parts.network.clientLine;
+    this.setClientLine = parts.network.setClientLine;
     this.links = parts.network.links;
     this.limitsEachConnection = parts.network.limitsEachConnection;
     this.clients = parts.network.clients;

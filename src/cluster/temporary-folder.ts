@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 /**
  * Removed with `owner`. It is not in the run folder, whose path can be too long for the Unix
- * sockets that servers put there.
+ * sockets that servers put there. So can the name of an `ownedFolder`.
  */
 export async function temporaryFolder(node: string, owner: AsyncDisposableStack): Promise<string> {
   const path = await mkdtemp(join(tmpdir(), `dissent-${node}-`));

@@ -80,8 +80,7 @@ export const logRulesIn = (source: Settings['events']): LogRules =>
 type Observations = Pick<RunningSystem, 'patternMatches' | 'loggedProgress' | 'isCaughtUp'>;
 
 /**
- * Only for nodes with an adapter: final checks act on these, and stored tests of `--bin` must
- * replay.
+ * Returns what the final checks learn from a node's events. Only nodes with an adapter provide it.
  */
 export const observationsOf = (recorder: EventRecorder): Observations => ({
   patternMatches: () => recorder.matches,

@@ -1,7 +1,7 @@
 /** Sends a refused request to the other nodes, so that a follower need not forward it. */
 
 import type { Connection, Outcome } from '#packages/core/client/connection';
-import type { Workload, WorkloadSettings } from '#workloads/workload';
+import type { Workload } from '#workloads/workload';
 import { MaelstromClient } from './client.ts';
 import type { Network } from './network.ts';
 import type { Body } from './protocol.ts';
@@ -21,9 +21,8 @@ export function asRetriable(request: Body): Body {
 export function withRetries(
   workload: Workload<Body>,
   { availability }: { readonly availability: number },
-  { workloadVersion }: WorkloadSettings,
 ): Workload<Body> {
-  if (availability > 0 || workloadVersion === undefined) return workload;
+  if (availability > 0) return workload;
   return { ...workload, call: (op) => asRetriable(workload.call(op)) };
 }
 

@@ -51,8 +51,9 @@ function messageHooks(
     const capture = adapter && isPeer ? network.capture : undefined;
     if (record || capture) {
       const text = JSON.stringify(body);
-      const write = capture?.add({ from, to: dest }, Buffer.from(text));
-      const onDelivery = record?.(src, 'message', text, { to: dest, write });
+      const captured = capture?.add({ from, to: dest }, Buffer.from(text));
+      const onDelivery = record?.(src, 'message', text, { to: dest, ...captured });
+      const write = captured?.write;
       deliveries.set(body, () => {
         onDelivery?.();
         if (write !== undefined) capture?.delivered(write, Buffer.byteLength(text));

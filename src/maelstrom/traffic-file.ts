@@ -20,7 +20,7 @@ const schema = z.strictObject({
   /** Only with the options `duplicates` and `reordered`. */
   duplicated: z.number().optional(),
   reordered: z.number().optional(),
-  /** Delivered messages. Older runs lack this field and the next. */
+  /** Delivered messages. */
   received: z.object({ clients: z.number(), servers: z.number() }).optional(),
   /** The fields of responses to clients, as `type.field`. */
   responseFields: z.array(z.string()).optional(),

@@ -32,7 +32,6 @@ import { requireRealLeader } from './loop/missing-leader.ts';
 import { refuseUnknownGroups, targetableNodes } from './spec/build-spec.ts';
 import { concealed, revealed } from './spec/credentials.ts';
 import { known, workloadsOf } from './spec/known.ts';
-import { migrated } from './spec/migrate.ts';
 import { withNetwork } from './spec/network-of.ts';
 import { onHosts } from './spec/on-hosts.ts';
 import { loadParts } from './spec/parts.ts';
@@ -135,7 +134,7 @@ export async function finishTest(
 async function prepare(given: TestSpec, { hosts, network }: RunOptions): Promise<TestSpec> {
   await loadParts(given);
   const masked = {
-    ...migrated(given),
+    ...given,
     systemOptions: concealed(given.system, given.systemOptions),
   };
   const chosen = withNetwork(masked, known(systems, 'system', given.system), network);

@@ -54,7 +54,6 @@ const ofSteppedNodes = [
   'startMs',
   'stepMs',
   'stepLoop',
-  'bootClocks',
   'network.lateDuplicates',
 ] as const;
 
@@ -72,7 +71,15 @@ export const modelledOptions = {
     'limits',
     'startMs',
   ],
-  adapters: [...ofPrograms, ...withNetwork, 'network.segmentBytes', 'statusMs', 'clientRestartMs'],
+  adapters: [
+    ...ofPrograms,
+    ...withNetwork,
+    'network.segmentBytes',
+    'statusMs',
+    'maxPollMs',
+    'minimalFinalPhase',
+    'clientRestartMs',
+  ],
   'stepped nodes': ofSteppedNodes,
   'async Go': [...ofSteppedNodes, 'goroutines'],
   // Its router has latency options of its own.

@@ -26,6 +26,8 @@ export interface NodeEnd {
   readonly logLines?: readonly [from: number, to: number];
   /** The message that it was handling, if any. */
   readonly during?: string;
+  /** It crashed in the protocol before its cluster served, which ends the run. */
+  readonly isInFormation?: true;
 }
 
 /** Rejects a pending start. The fault that killed the node restarts it when it is healed. */

@@ -81,7 +81,7 @@ function withLinks(data: StorePageData, has: ReadonlySet<string>): StorePageData
   return {
     ...data,
     rows: data.rows.map(linked),
-    findings: data.findings.map(linked),
+    bugs: data.bugs.map(linked),
   } as StorePageData;
 }
 

@@ -1,39 +1,19 @@
-/** An entry of a store's index: enough for its row, for trends and for findings. */
+/** An entry of a store's index: enough for its row, for trends and for bugs. */
 
-import type { FoundBy } from '#reports/run/results';
+import { isAbsolute, join, normalize } from 'node:path';
 import type { StoredRow } from '#reports/store/types';
+import type { TestResult } from '../batch/bugs/sighting.ts';
 
-export interface Failure {
-  /** `budget`: a failover objective was missed. */
-  readonly by: FoundBy | 'budget';
-  /** The violated rule. */
-  readonly name: string;
-  readonly explanation: string;
-  /** Omitted for a missed objective, and in results of older versions. */
-  readonly signature?: string | undefined;
-  /** Its page, if any, relative to the store. */
-  readonly page?: string;
-  /** The repro file of a hunt, relative to the store. */
-  readonly repro?: string;
-}
+/** Marks a path as its hunt has printed it. No path within the store begins like this. */
+export const outsideStore = (path: string): string => (isAbsolute(path) ? path : `./${path}`);
 
-/** A run, or the seeds of a hunt. */
-export interface Tested {
-  /** With its non-default options. */
-  readonly system: string;
-  /** Identifies the test: `register, simulated, kill, partition`. */
-  readonly test: string;
-  /** The tests with a conclusive verdict, and how many of them passed. */
-  readonly ended: number;
-  readonly passed: number;
-  readonly failures: readonly Failure[];
-  /** The duration of the workload, and the downtime within it. Omitted if not measured. */
-  readonly service?: { readonly ofMs: number; readonly lostMs: number };
-}
+/** Returns the path of a repro as a user would type it. */
+export const typedPath = (store: string, path: string): string =>
+  isAbsolute(path) || path.startsWith('./') ? normalize(path) : join(store, path);
 
-export interface Indexed extends StoredRow {
+/** Its paths are relative to the store, and its systems have their non-default options. */
+export interface Indexed extends StoredRow, Omit<TestResult, 'at' | 'night'> {
   readonly startedMs: number;
-  readonly tested: readonly Tested[];
 }
 
 /** What one kind of result knows of an entry. `readEntry` fills in the rest. */

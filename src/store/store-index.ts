@@ -12,7 +12,7 @@ import { placesIn, refuseOther } from './places.ts';
 import { type Stamp, StoreReader, stampOf } from './store-reader.ts';
 
 /** Incremented when the reading of entries changes. */
-const indexVersion = 2;
+const indexVersion = 3;
 
 /** Hidden, so that nothing takes it for a run. */
 export const indexFile = '.index.json';

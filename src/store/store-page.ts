@@ -1,8 +1,12 @@
 /** From the index of a store to what its page shows. */
 
+import { basename } from 'node:path';
+import type { Bug } from '#reports/bugs/types';
 import type { StorePageData, SystemTrend, TimedRow, TrendPoint } from '#reports/store/types';
-import { findingsOf } from './findings.ts';
-import type { Indexed, Tested } from './indexed.ts';
+import { signaturesIn } from '../batch/bugs/cause.ts';
+import { bugsOf } from '../batch/bugs/records.ts';
+import { failedTests, type Tested } from '../batch/bugs/sighting.ts';
+import { type Indexed, typedPath } from './indexed.ts';
 import { localTime, nightOf } from './nights.ts';
 import type { StoreContents } from './store-index.ts';
 
@@ -13,13 +17,13 @@ function pointOf(night: string, tests: readonly Tested[]): TrendPoint {
   const lostMs = sum(({ service }) => service?.lostMs ?? 0);
   return {
     night,
-    runs: tests.length,
-    failed: tests.filter(({ failures }) => failures.length > 0).length,
+    runs: sum(({ ended, ran = ended }) => ran),
+    failed: sum(({ failures }) => failedTests(failures)),
     lostPerMinute: ofMs === 0 ? null : (60 * lostMs) / ofMs,
   };
 }
 
-/** Each conclusive run or hunt counts once; repro files belong to hunts. */
+/** Counts the tests of each conclusive run or hunt. Repro files belong to hunts. */
 function trendsOf(entries: readonly Indexed[]): readonly SystemTrend[] {
   const systems = new Map<string, Map<string, Tested[]>>();
   for (const { kind, startedMs, tested } of entries) {
@@ -40,6 +44,27 @@ function trendsOf(entries: readonly Indexed[]): readonly SystemTrend[] {
         .toSorted((a, b) => (a.night < b.night ? -1 : 1)),
     }))
     .toSorted((a, b) => (a.system < b.system ? -1 : 1));
+}
+
+/** `entries` has the newest first. A hunt's repro, which is also an entry, counts once. */
+function bugsIn(entries: readonly Indexed[], latest: string, store: string): Bug[] {
+  const hunted = new Set(
+    entries
+      .filter(({ kind }) => kind === 'hunt')
+      .flatMap(({ tested }) =>
+        tested.flatMap(({ failures }) => failures.map(({ repro = '' }) => basename(repro))),
+      ),
+  );
+  const results = entries
+    .filter(({ kind, path }) => kind !== 'repro' || !hunted.has(basename(path)))
+    .map((one) => ({
+      ...one,
+      at: new Date(one.startedMs).toISOString(),
+      night: nightOf(one.startedMs),
+    }));
+  return bugsOf(results.reverse(), latest).map((bug) =>
+    bug.repro === undefined ? bug : { ...bug, repro: typedPath(store, bug.repro) },
+  );
 }
 
 export interface Placement {
@@ -67,10 +92,14 @@ export function storePageOf(
     isServed,
     nights,
     rows: entries.map((entry): TimedRow => {
-      const { tested: _, startedMs, ...row } = entry;
-      return { ...row, time: localTime(startedMs), night: nightOf(startedMs) };
+      const { replayed: _, version: __, isMerged: ___, testDigest: ____, ...shown } = entry;
+      const { tested, startedMs, ...row } = shown;
+      const signatures = [
+        ...new Set(tested.flatMap(({ failures }) => failures.flatMap(signaturesIn))),
+      ];
+      return { ...row, signatures, time: localTime(startedMs), night: nightOf(startedMs) };
     }),
-    findings: findingsOf(entries, latest),
+    bugs: bugsIn(entries, latest, store),
     trends: trendsOf(entries),
     odd,
   };

@@ -12,7 +12,7 @@ import {
 import { dirname, join, relative, sep } from 'node:path';
 import type { z } from 'zod';
 import { BadInput } from '#packages/core/errors';
-import { refuseNewer } from '#packages/core/format';
+import { migratedDocument } from '../run/folder/migrate/index.ts';
 
 /** Larger documents are not indexed. */
 const bytesMax = 64_000_000;
@@ -93,8 +93,7 @@ export class StoreReader {
       if (error instanceof BadInput) throw error;
       throw new BadInput(`${name} cannot be read: ${(error as Error).message}`);
     }
-    refuseNewer(value, name);
-    const parsed = schema.safeParse(value);
+    const parsed = schema.safeParse(migratedDocument(value, name));
     if (parsed.success) return parsed.data;
     const [issue] = parsed.error.issues;
     throw new BadInput(`${name} is damaged: ${issue?.path.join('.')}: ${issue?.message}`);

@@ -3,14 +3,14 @@
  * demand. It writes only the index. Other sites can neither read it nor make it compute anything.
  */
 
-import { createReadStream, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { createReadStream, realpathSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { BadInput, messageOf } from '#packages/core/errors';
 import { renderStoreHtml } from '#reports/store/html';
+import { ownedFolder } from '../cluster/owned-folder.ts';
 import type { StoreIndex } from './store-index.ts';
 import { storePageOf } from './store-page.ts';
 import { fileWithin, isWithin } from './store-reader.ts';
@@ -77,7 +77,7 @@ export class StoreServer {
   readonly #store: string;
   readonly #server: Server;
   /** Comparisons are deleted with the server. */
-  readonly #compared = realpathSync(mkdtempSync(join(tmpdir(), 'dissent-serve-')));
+  readonly #compared = realpathSync(ownedFolder('serve'));
   readonly #comparisons = new Map<string, Promise<string>>();
 
   private constructor(index: StoreIndex, store: string) {

@@ -3,8 +3,10 @@
  * is a legal execution too, because an action that is not possible is skipped.
  */
 
+import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 import { faultSpecSchema } from '#nemesis/schedule/schedule';
+import { profileSchema } from './episode-profile.ts';
 
 const node = z.string().regex(/^n\d+$/);
 
@@ -87,11 +89,15 @@ export type Action = z.infer<typeof actionSchema>;
 
 const actionsSchema = z.array(actionSchema).readonly();
 
+/** The sender and the receiver. */
+const linkSchema = z.tuple([node, node]).readonly();
+export type Link = z.infer<typeof linkSchema>;
+
 export const episodeSchema = z.strictObject({
   /** Of the nodes' random numbers and of the adversary's choices. */
   seed: z.int().min(0),
-  /** The seed of the adversary's rates and reactions. If omitted, each episode has its own. */
-  profile: z.int().min(0).optional(),
+  /** The adversary's rates and reactions, or their seed. If omitted, each episode has its own. */
+  profile: z.union([z.int().min(0), profileSchema]).optional(),
   /** The planned length. */
   ms: z.number().positive(),
   /** The kinds of fault that the adversary may inject. */
@@ -124,8 +130,19 @@ export const episodeSchema = z.strictObject({
   actions: actionsSchema.optional(),
   /** With `actions` and `outage`: the nodes that stay down. */
   absent: z.array(node).readonly().optional(),
+  /**
+   * The links whose lost messages the failure needs, as shrinking has established for the episode
+   * with this `digest`. It only selects evidence.
+   */
+  neededLosses: z
+    .strictObject({ digest: z.int(), links: z.array(linkSchema).readonly() })
+    .optional(),
 });
 export type Episode = z.infer<typeof episodeSchema>;
+
+/** Identifies an execution, because variations copy the other fields of their episode. */
+export const digestOf = ({ seed, actions = [] }: Episode): number =>
+  crc32([seed, ...actions.map(({ id }) => id)].join());
 
 /** No key of a generated test lives longer. */
 export const longestKeyLife = 150;

@@ -6,6 +6,12 @@ import type { RaftLibrary } from './messages/raftpb.ts';
 export const framings = ['u32be', 'u32le', 'u64be', 'u64le', 'u16be', 'u16le', 'varint'] as const;
 export type Framing = (typeof framings)[number];
 
+/**
+ * With `connection`, each direction of a connection carries one message, which its end delimits.
+ */
+export const declarableFramings = [...framings, 'connection'] as const;
+export type DeclaredFraming = (typeof declarableFramings)[number];
+
 /** Returns the fields of a gRPC message, or undefined for an unknown method. May throw. */
 export type DecodeGrpc = (path: string, isResponse: boolean, bytes: Uint8Array) => unknown;
 
@@ -22,7 +28,7 @@ export interface DecoderProgram {
 
 /** What tells where the messages of a stream end. */
 export interface StreamFormat {
-  readonly framing?: Framing | undefined;
+  readonly framing?: DeclaredFraming | undefined;
   /** From a preset of `events.messages`. */
   readonly library?: RaftLibrary | undefined;
 }

@@ -23,6 +23,8 @@ export interface SimulatedContext
   readonly workload: StartContext<unknown>['workload'] | undefined;
   /** The pause of an adapter's clients after every node has refused a request. */
   readonly retryPauseMs?: number | undefined;
+  /** See the simulator option of that name. */
+  readonly maxPollMs?: number | undefined;
   /** For an adapter with `go`: its server, built for simulation. */
   readonly goModule?: string | undefined;
   /** The same, built natively because it does not compile for WebAssembly. */
@@ -95,7 +97,7 @@ export interface SimulatedSystem extends Omit<RunningSystem, 'proxy'> {
   /** Between nodes. */
   traffic(): { readonly messages: number; readonly bytes: number };
   /** Call it once, after the run. Their times are on the simulation's timeline. */
-  protocolEvents(): readonly LogEvent[];
+  protocolEvents(): Iterable<LogEvent>;
   /** Requests a node's status, which records a change of its role. Never rejects. */
   readonly leads?: (node: string) => Promise<boolean>;
   /**

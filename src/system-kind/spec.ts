@@ -1,6 +1,7 @@
 /** The spec of a test: all that is needed to run it again. It is stored in `test.json`. */
 
 import { z } from 'zod';
+import { plannedScenarioSchema } from '#nemesis/scenario/record';
 import { scheduleSchema } from '#nemesis/schedule/schedule';
 import { modelList } from '#packages/core/format-fields';
 import { scriptedOperationSchema } from '#packages/core/generator/script';
@@ -33,7 +34,10 @@ export const specSchema = z.strictObject({
   /** The file of a user's system, relative to the working directory. */
   systemFile: z.string().optional(),
   systemOptions: z.record(z.string(), z.unknown()),
-  /** Environment variables of every node, which override the system's. */
+  /**
+   * Environment variables of every node, from `replay --env`, which override the system's. A
+   * container's engine gets them, not the container.
+   */
   env: z.record(z.string().regex(/^[^=]+$/), z.string()).optional(),
   workload: z.string(),
   /** The file of a custom workload, relative to the working directory. */
@@ -102,6 +106,8 @@ export const specSchema = z.strictObject({
    * over both.
    */
   bursts: z.strictObject({ activeMs: z.int().min(1), idleMs: z.int().min(0) }).optional(),
+  /** Whether a new leader gets requests at once, and its rivals a read after each update. */
+  aimsRequests: z.boolean().optional(),
   /** A client reconnects after this many operations. If omitted, only after an error. */
   operationsPerConnection: z.int().min(1).optional(),
   /** Seconds of workload and faults, before the cluster is healed for the final operations. */
@@ -115,15 +121,10 @@ export const specSchema = z.strictObject({
   /** The outages and operations that follow the recovery of the cluster. */
   finalChecks: z.array(z.enum(finalChecks)).optional(),
   /**
-   * Whether a key is written before the faults, and read after them. Omitted in older tests, so
-   * that they replay.
+   * Whether a key is written before the faults, and read after them; see
+   * docs/verdicts.md#the-sentinel.
    */
   sentinel: z.boolean().optional(),
-  /**
-   * With 2, a program gets deletes and empty values by default, and final checks read all keys.
-   * Omitted in older tests, so that they replay.
-   */
-  workloadVersion: z.literal(2).optional(),
   /** The time limit of each checker, in ms. */
   checkTimeoutMs: z.number().positive(),
   /**
@@ -144,13 +145,15 @@ export const specSchema = z.strictObject({
   startCrash: z.int().min(1).optional(),
   /**
    * Whether the run's random streams are independent, such as those that choose the targets of two
-   * faults. Omitted in older tests, so that they replay.
+   * faults. It is omitted for built-in algorithms, and where several systems must get the same
+   * load.
    */
   independentDraws: z.boolean().optional(),
-  /** The same for the streams of the faults alone. A test of a hunt has `independentDraws`. */
+  /**
+   * Whether the streams of the faults alone are independent. A test of a hunt has
+   * `independentDraws` instead. A stored test with neither keeps the streams that it ran with.
+   */
   independentFaults: z.boolean().optional(),
-  /** 2 since release 0.5.0. It only tells whether a stored test must be migrated. */
-  ioModel: z.literal([1, 2, 3, 4]).optional(),
   /** If false, a power loss closes the node's connections, as a kill does. */
   halfOpen: z.boolean().optional(),
   world: z.enum(['real', 'sim']),
@@ -171,7 +174,12 @@ export const specSchema = z.strictObject({
   diskProfile: z.enum(diskProfiles).optional(),
   /** The simulator's options. Ignored on real processes. */
   sim: simOptionsSchema.optional(),
-  /** The mapping of messages that a simulated hunt has inferred. The adapter's own replaces it. */
+  /**
+   * The mapping of messages that a simulated hunt has inferred. The adapter's own replaces it. It
+   * has `messages`, `stateless`, `batch` and `pairing` as in `events`; the `refuted` mappings, each
+   * with its `kind`, what it `was`, what it `is` now, and the `cause`; `assumesTieOrder`; and
+   * `roles`, if messages tell who leads.
+   */
   inferred: inferredSchema.optional(),
   /** Protocol traces in `nodes/<n>/trace.jsonl`. */
   trace: z.boolean(),
@@ -185,14 +193,17 @@ export const specSchema = z.strictObject({
    * one, or after `time`.
    */
   inTurn: z.boolean().optional(),
+  /** With `inTurn`: the scenarios into which the schedule is divided. */
+  scenarios: z.array(plannedScenarioSchema).optional(),
   /**
    * Scripted operations, each with its time. They replace the workload's generator, but not its
    * final operations.
    */
   operations: z.array(scriptedOperationSchema).optional(),
   /**
-   * For stepped nodes in the step loop: the main phase, as the explorer runs it. `schedule` and
-   * `operations` then only describe it.
+   * For stepped nodes: the main phase as an episode, in the format of
+   * `src/adapter/stepped/explorer/README.md`. `schedule` and `operations` then only describe it,
+   * and editing them does not change a simulated run.
    */
   episode: episodeSchema.optional(),
 });

@@ -5,6 +5,7 @@
 
 import type { AssertionLog } from '#checkers/assertions';
 import type { LogEvent } from '#checkers/invariants/log-event';
+import type { World } from '#nemesis/world/world';
 import type { SimCounters } from '../sim/counters.ts';
 import type { NodeEnd } from '../sim/process.ts';
 import type { RecordEvent } from '../sim/runtime/kernel/event-logger.ts';
@@ -13,7 +14,7 @@ import type { MessageCapture } from '../sim/runtime/net/capture.ts';
 import type { SimLog } from '../sim/runtime/node-log.ts';
 import type { SimTimeline } from '../sim/timeline.ts';
 import type { TraceHash } from '../sim/trace-hash.ts';
-import type { Action, Episode, Explored } from './episode.ts';
+import type { Action, Episode, Explored, Link } from './episode.ts';
 import type { SimulatedSystem } from './simulated-system.ts';
 import type { TestSpec } from './spec.ts';
 import type { PlayedEpisode } from './stage.ts';
@@ -66,6 +67,8 @@ export interface LoopContext extends Named {
   readonly onBadInput: (error: Error) => void;
   /** Whether a failure or an interruption has ended the test. */
   readonly isStopped: () => boolean;
+  /** Creates the session of a system that takes no requests, in place of the loop's clients. */
+  readonly sessionOf?: (world: World) => Pick<SimulatedSystem, 'world' | 'connect'>;
 }
 
 export interface LoopCluster extends Disposable {
@@ -93,7 +96,11 @@ export interface QuickRunner extends Disposable {
   /** Resolves with the kind of failure that it suspects, and the actions that were executed. */
   run(
     actions: readonly Action[],
-    options: { readonly endsCalm: boolean },
+    options: {
+      readonly endsCalm: boolean;
+      /** The links on which the messages that no action delivers arrive at once. */
+      readonly lossless?: readonly Link[];
+    },
   ): Promise<{ readonly name: string; readonly actions: readonly Action[] } | undefined>;
 }
 
@@ -103,6 +110,9 @@ export type Found = Required<
   Pick<Episode, 'seed' | 'profile' | 'actions' | 'absent' | 'suspicion'>
 >;
 
+/** Called with the number of inputs of each episode that an explorer has run. */
+export type OnInputs = (inputs: number) => void;
+
 export interface Explorer {
   /** Runs the episode's `search`. `found` is an episode that seems to fail. */
   search(
@@ -111,7 +121,7 @@ export interface Explorer {
   ): Promise<{
     readonly explored: Explored;
     /** For a variation without a suspect: the seed of the episode with the most kinds of effect. */
-    readonly richest?: number | undefined;
+    readonly mostEffectKinds?: number | undefined;
     readonly found?: Found;
   }>;
   /**
@@ -142,6 +152,6 @@ export interface StepLoop {
   /** As the adapter declares them. */
   readonly operations: readonly string[];
   /** Undefined if the test runs a second build, because a search has one process. */
-  explorer(spec: TestSpec): Promise<Explorer | undefined>;
+  explorer(spec: TestSpec, onInputs?: OnInputs): Promise<Explorer | undefined>;
   load(): Promise<(context: LoopContext) => LoopCluster>;
 }

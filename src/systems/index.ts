@@ -7,6 +7,7 @@ import { adapterKind } from '../adapter/kind.ts';
 import { checkedSystem } from '../adapter/problems.ts';
 import { steppedKind, steppedSystem } from '../adapter/stepped/system.ts';
 import type { System } from '../adapter/system.ts';
+import { kindOfStage } from '../adapter/unfinished/kind.ts';
 import type { AlgorithmKind } from '../builtin/consensus/algorithm-kind.ts';
 import { algorithms } from '../builtin/consensus/algorithms.ts';
 import { checkedMachine, isMachine } from '../builtin/machine/machine.ts';
@@ -93,10 +94,14 @@ export function addMachine(value: unknown, file: string): readonly SystemKind[] 
 export const addExported = (value: unknown, file: string): SystemKind =>
   isMachine(value) ? (addMachine(value, file)[0] as SystemKind) : addSystem(value, file);
 
+/** Returns whether the system is a built-in algorithm, whose invariants check its stored data. */
+export const isBuiltIn = (name: string): boolean => systems.get(name)?.algorithm !== undefined;
+
 const operationsOf = ({ offers = [] }: AlgorithmKind): number => offers.length;
 const optionsOf = ({ options }: AlgorithmKind): number => Object.keys(options).length;
 
-function add(system: SystemKind, file: string): SystemKind {
+function add(given: SystemKind, file: string): SystemKind {
+  const system = kindOfStage(given);
   const there = known.get(system.name);
   if (there !== undefined && there.file === undefined) {
     throw new BadInput(

@@ -3,6 +3,8 @@ import { mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
+import { moves } from '#src/adapter/stepped/explorer/moves';
+import { probes } from '#src/adapter/stepped/explorer/probes';
 import { sequences } from '#src/batch/hunt/generate/sequences';
 import { situations } from '#src/batch/hunt/situations/table';
 import { bugNamed, catalogue, writeProject } from '../../bench/catalogue/all.ts';
@@ -17,6 +19,7 @@ import { storeBugs } from '../../bench/catalogue/bugs/stores.ts';
 import { changesOf } from '../../bench/catalogue/changes.ts';
 import { bugsIn } from '../../bench/catalogue/edited.ts';
 import { type Hunted, outcomeOf } from '../../bench/catalogue/outcome.ts';
+import { bugOfMove } from '../../bench/moves/bugs.ts';
 import { steppedGo, steppedRust } from '../../bench/protocol-bugs/mutants/stepped.ts';
 
 const scratch = () => mkdtempDisposableSync(join(tmpdir(), 'dissent-catalogue-'));
@@ -48,6 +51,11 @@ describe('the catalogue of bugs', () => {
       .map(({ bug }) => bug)
       .filter((bug) => !catalogue.some(({ name }) => name.endsWith(`-${bug}`)));
     assert.deepEqual(others, ['sim-hashicorp-696', 'sim-hashicorp-695', 'etcd-15271']);
+  });
+
+  it('has the bug that each move and probe of the explorer names', () => {
+    assert.deepEqual(Object.keys(bugOfMove), Object.keys({ ...moves, ...probes }));
+    for (const need of Object.values(bugOfMove)) if (need) bugNamed(need.bug);
   });
 
   it('does not pass a twin whose tests were nearly all idle', () => {

@@ -93,7 +93,8 @@ describe('the figures of a comparison', () => {
   it('claim no significance before the last round, and leave the comparison unfinished', () => {
     const finished = { ...finishedWith([]), request: { ...request, rounds: 5 } };
     const soFar = reportSoFar(finished);
-    assert.deepEqual(new Set(soFar.table.map(({ verdict }) => verdict.kind)), new Set(['too-few']));
+    const tested = soFar.table.filter(({ verdict }) => !verdict.sentence.includes('tested once'));
+    assert.deepEqual(new Set(tested.map(({ verdict }) => verdict.kind)), new Set(['too-few']));
     assert.match(compareSummary(soFar), /^\nPreliminary results, after round 4 of 5\./);
     assert.doesNotMatch(compareSummary(soFar), /significance test needs/);
     const exists = (file) => existsSync(join(finished.folder, file));

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BadInput, chaos, compare, exitCodes, failover, sweep } from 'dissent';
+import { BadInput, chaos, compare, exitCodes, failover, scorecard, sweep } from 'dissent';
 import { useWarmWorker } from '#test/support/warm-worker';
 
 describe('the library: batch commands', function () {
@@ -13,6 +13,21 @@ describe('the library: batch commands', function () {
   const store = mkdtempSync(join(tmpdir(), 'dissent-library-'));
   after(() => rmSync(store, { recursive: true }));
   const hasReport = (folder: string): boolean => existsSync(join(folder, 'report.html'));
+
+  it('scorecard returns the cells of the named scenarios', async () => {
+    const input = {
+      systems: ['raft'],
+      scenarios: ['follower-killed'],
+      world: 'sim',
+      nodes: 3,
+      rounds: 1,
+    };
+    const { result, exitCode } = await scorecard({ ...input, seed: 1 }, { store });
+    assert.deepEqual(
+      [exitCode, ...result.scorecard.map(({ outcome }) => outcome)],
+      [0, 'unaffected'],
+    );
+  });
 
   it('compare finds a longer election timeout in three rounds', async () => {
     const { folder, result, exitCode } = await compare(

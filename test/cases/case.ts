@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkFile } from 'dissent';
 import { parseFieldMap } from 'dissent/history';
-import { porcupineInProcess } from '#checkers/porcupine-ts/test/support/command';
+import { porcupineInProcess } from '#packages/porcupine-ts/test/support/command';
 import { dissentInProcess } from '#test/support/command';
 
 export interface Case {

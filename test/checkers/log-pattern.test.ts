@@ -6,7 +6,7 @@ import { logPattern } from '#checkers/log-pattern';
 import { fatalKindOf } from '#packages/core/fatal-lines';
 import { whileStopping } from '#packages/core/log-marks';
 import { stallMarker } from '#packages/core/stall-marks';
-import { upgradeExits } from '#src/run/folder/former-exits';
+import { migrateHistory } from '#src/run/folder/migrate/history';
 
 describe('log-pattern', () => {
   let folder = '';
@@ -72,7 +72,7 @@ describe('log-pattern', () => {
       value: undefined,
       error: 'it ended (lines 3 to 5 of its log)',
     };
-    upgradeExits([former]);
+    migrateHistory([former]);
     assert.deepEqual(former.value, value);
     log('n1', 'ready\npanic: too early\nstarted\nfatal error: fault\nend\n');
     assert.equal(await verdictFor('n1'), false);

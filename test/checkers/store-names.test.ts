@@ -9,12 +9,12 @@ import { linearizableModel } from '#checkers/linearizable/linearizable';
 import type { StoreCommand } from '#checkers/linearizable/store-commands';
 import type { Answer } from '#checkers/linearizable/store-fields';
 import { applyCommand } from '#checkers/linearizable/store-tokens';
-import { specification } from '../../checkers/porcupine-ts/test/oracle/brute-force.ts';
-import { shrunk } from '../../checkers/porcupine-ts/test/oracle/campaign.ts';
-import { generate, troubled } from '../../checkers/porcupine-ts/test/oracle/generate.ts';
-import { knownAgainstDefinition } from '../../checkers/porcupine-ts/test/oracle/judge.ts';
-import { type Random, random, seedOf } from '../../checkers/porcupine-ts/test/oracle/random.ts';
-import type { Subject } from '../../checkers/porcupine-ts/test/oracle/subjects.ts';
+import { specification } from '../../packages/porcupine-ts/test/oracle/brute-force.ts';
+import { shrunk } from '../../packages/porcupine-ts/test/oracle/campaign.ts';
+import { generate, troubled } from '../../packages/porcupine-ts/test/oracle/generate.ts';
+import { knownAgainstDefinition } from '../../packages/porcupine-ts/test/oracle/judge.ts';
+import { type Random, random, seedOf } from '../../packages/porcupine-ts/test/oracle/random.ts';
+import type { Subject } from '../../packages/porcupine-ts/test/oracle/subjects.ts';
 
 /** DISSENT_FUZZ multiplies the number of histories. */
 const runs = 500 * Number(process.env['DISSENT_FUZZ'] ?? 1);

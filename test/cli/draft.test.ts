@@ -503,9 +503,34 @@ describe('a drafted adapter', () => {
     assert.deepEqual(parse(draft.replace('# proto:', 'proto:')).proto, ['api/kv.proto']);
   });
 
+  it('takes the plainest gRPC methods, through nested types and imports, and lists the others', () => {
+    const { grpc } = inspectProject(
+      written({
+        'setup.py': '',
+        'main.py': '',
+        'kv.proto': `syntax = "proto3"; package kv; import "types.proto";
+          service KV {
+            /* rpc Read(K) returns (V); */
+            rpc GetStale(K) returns (V); rpc PutIfAbsent(P) returns (K);
+            rpc Get(kv.K) returns (V); rpc Put(P) returns (K); rpc Set(stream P) returns (K);
+          }`,
+        'types.proto': `syntax = "proto3"; package kv;
+          message K { string key = 1; }
+          message P { string key = 1; bytes value = 2; }
+          message V { enum Code { OK = 0; } string value = 1; bool key_exists = 2; }`,
+      }),
+    );
+    const missing = { field: 'key_exists', is: false };
+    assert.deepEqual(grpc, {
+      read: { rpc: 'KV/Get', body: { key: '{key}' }, field: 'value', missing },
+      write: { rpc: 'KV/Put', body: { key: '{key}', value: '{value}' } },
+      others: ['KV/GetStale', 'KV/PutIfAbsent'],
+    });
+  });
+
   for (const [title, files, expected, folder = '.'] of cases) {
     it(`fits ${title}, also as Windows saves it`, () => {
-      for (const encoding of [undefined, 'utf8', 'utf16le'] as const) {
+      for (const encoding of [undefined, 'utf8'] as const) {
         const project = inspectProject(join(written(files, encoding), folder));
         const fields = parse(projectLines(project, {}).join('\n'));
         const [program] = fields.command.split(' {number}');

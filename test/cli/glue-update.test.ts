@@ -1,25 +1,15 @@
 /** Old copies of the SDK: the note about them, and their update by `init`. */
 
 import assert from 'node:assert/strict';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { parse } from 'yaml';
-import { copyOf, withNeeded } from '#src/adapter/sdk/files';
+import { copyOf } from '#src/adapter/sdk/files';
 import { withStamp } from '#src/adapter/sdk/stamp';
 import { dissentInProcess } from '#test/support/command';
 
 const adapter = 'name: mine\nstepped: { command: ./node }\n';
 const old = (name: string): string => withStamp(name, 'an earlier source\n');
-const released = (name: string): string => readFileSync(`test/released/programs/${name}`, 'utf8');
 
 describe('old glue', () => {
   let cwd: string;
@@ -60,11 +50,11 @@ describe('old glue', () => {
     });
   }
 
-  it('is recognized without a stamp, with CRLF and a BOM, from init or the examples', async () => {
+  it('is recognized with CRLF and a BOM, from init or the examples', async () => {
     write('dissent.yaml', adapter);
     for (const name of ['dissent.mts', 'dissent-async.mts', 'dissent-runtime.mts']) {
-      write(`dissent-node/${name}`, `\ufeff${released(name).replaceAll('\n', '\r\n')}`);
-      write(name.replace('.mts', '.ts'), released(name).replaceAll('.mts', '.ts'));
+      write(`dissent-node/${name}`, `\ufeff${old(name).replaceAll('\n', '\r\n')}`);
+      write(name.replace('.mts', '.ts'), old(name));
     }
     assert.equal((await dissent('init')).match(/^updated/gm).length, 6);
     assert.match(read('dissent-node/dissent.mts'), /^export \* from 'dissent\/node';\r$/m);
@@ -95,12 +85,10 @@ describe('old glue', () => {
     assert.deepEqual(await advice(), []);
   });
 
-  it("is told from a user's file of the same name, even if edited and without a stamp", async () => {
+  it("is told from a user's file of the same name", async () => {
     write('dissent.yaml', adapter);
     write('dissent.mts', 'io.writeAsync(record);');
     assert.deepEqual(await advice(), []);
-    write('dissent.mts', released('dissent.mts').replace(/^.*?\*\//s, ''));
-    assert.match(await dissent('init', 254), /you have edited/);
   });
 
   it('is not confused with newer glue', async () => {
@@ -123,19 +111,5 @@ describe('old glue', () => {
       copyOf('dissent.go'),
       old('dissent.go'),
     ]);
-  });
-
-  it("gets an adapter with the user's events, if it has threads", async () => {
-    for (const name of withNeeded('dissent_threads.rs'))
-      write(`dissent-node/src/${name}`, old(name));
-    write('dissent-node/events.yaml', "events: { leader: 'won (?<term>\\d+)' }\r\n");
-    assert.deepEqual(await advice('maelstrom --bin dissent-node/target/debug/dissent-node'), [
-      'init',
-    ]);
-    await dissent('init');
-    const { build, maelstrom, events } = parse(read('dissent.yaml'));
-    assert.match(build, /^cargo build/);
-    assert.deepEqual([maelstrom.durable, events], [true, { leader: 'won (?<term>\\d+)' }]);
-    assert.ok(existsSync(join(cwd, 'dissent-node/events.yaml')));
   });
 });

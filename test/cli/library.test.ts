@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { parse } from 'smol-toml';
 import { dissentInProcess } from '#test/support/command';
 
 const crate = { 'Cargo.toml': '[package]\nname = "my-paxos"\n' };
@@ -79,17 +80,6 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     /no server that serves reads.*init dissent.yaml --client rust.*glue for .* own sockets.*first build/s,
   ],
   [
-    'a client program for such a program in a Compose file',
-    {
-      'go.mod': 'module kv',
-      'raft/raft.go': 'package raft\nfunc RequestVote() {}',
-      'cmd/kv/main.go': 'package main\nfunc main() { flag.Parse(); net.Listen() }',
-      Dockerfile: 'FROM golang\nCOPY . .\nRUN go build -o /kv ./cmd/kv\nENTRYPOINT ["/kv"]',
-      'compose.yaml': `services:\n${[1, 2, 3].map((i) => `  kv${i}: { build: ., command: '--id ${i} --peers kv1:7000,kv2:7000,kv3:7000' }`).join('\n')}`,
-    },
-    /its own protocol.*compose.yaml.*wrote dissent-client.client.go/s,
-  ],
-  [
     'glue for a program whose HTTP and gRPC serve no reads',
     {
       ...crate,
@@ -112,6 +102,16 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
     'an adapter with `decide` for a Paxos without a log',
     { ...crate, 'src/main.rs': `${listens} Prepare` },
     /decides one value.*wrote adapter.mjs/s,
+  ],
+  [
+    'the same for one whose proposals have a `seq`, and whose program runs all nodes',
+    { ...crate, 'src/main.rs': 'mod paxos; TcpListener Prepare { seq }' },
+    /decides one value.*--stepped rust\n.*wrote adapter.mjs/s,
+  ],
+  [
+    'glue for a program that is no server, whatever its names are',
+    { ...crate, 'src/main.rs': 'fn main() { TcpListener::bind(PORT); Summon { era } }' },
+    /no server.*no use of an argument.*glue for .* own sockets/s,
   ],
   [
     'glue for a Paxos with slots',
@@ -146,7 +146,7 @@ const choices: readonly (readonly [string, Record<string, string>, RegExp])[] = 
   [
     'no program that reads only its log level',
     { ...crate, 'src/main.rs': `${spawns} TcpListener\nenv::var("RUST_LOG")\n// env::args()` },
-    /and no server.*reads no argument, variable or configuration/s,
+    /and no server.*no use of an argument, variable or configuration was found/s,
   ],
   [
     'no demo of a whole cluster',
@@ -254,6 +254,26 @@ describe('init in a library', () => {
     );
     assert.match(read('dissent-node/Cargo.toml'), /path = "..\/wire".*version = "1".*"derive"/s);
   });
+
+  for (const glue of ['rust-sync', 'rust-threads', 'rust-tokio'])
+    it(`gives the node of ${glue} the modules and dependencies of a program`, async () => {
+      await dissent(`init --stepped ${glue}`, {
+        'Cargo.toml': `${crate['Cargo.toml']}[dependencies]\nrand = "0.8"\nserde = { version = "1.0.9", features = ["rc"] }`,
+        'src/main.rs': 'mod raft;\nfn main() {}',
+        'src/raft.rs': 'fn request_vote() { voted_for }',
+      });
+      assert.match(read('dissent-node/src/main.rs'), /"..\/..\/src\/raft.rs"\]\nmod raft;/);
+      const { rand, serde, serde_json } = Object(
+        parse(read('dissent-node/Cargo.toml'))['dependencies'],
+      );
+      assert.deepEqual([rand, serde.features, serde_json], ['0.8', ['rc', 'derive'], '1']);
+    });
+
+  for (const glue of ['rust-sockets', 'rust-sync', 'rust-threads'])
+    it(`drafts a line for an unfinished Raft with ${glue}`, async () => {
+      await dissent(`init --stepped ${glue}`, crate);
+      assert.match(read('dissent.yaml'), /^# implemented: elections /m);
+    });
 
   it('includes a program without modules, and runs its build script', async () => {
     await dissent('init', {

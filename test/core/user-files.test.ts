@@ -10,8 +10,8 @@ import { parseUserJson } from '#packages/core/user-files/json';
 import { maxFileMiB, readUserText } from '#packages/core/user-files/text';
 import { parseUserYaml } from '#packages/core/user-files/yaml';
 import { readBudget } from '#src/batch/failover/expectation';
-import { parseScenario } from '#src/builtin/scenario/parse';
-import { playScenario } from '#src/builtin/scenario/play';
+import { parseScenario } from '#study/scenario/parse';
+import { playScenario } from '#study/scenario/play';
 
 const refused = (run: () => unknown, message: RegExp) =>
   assert.throws(run, { name: 'BadInput', message });
@@ -28,21 +28,27 @@ describe('user files', () => {
   };
   const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 
-  it('UTF-8 and UTF-16 are read with and without a byte order mark, with any line ending', () => {
+  it('UTF-8 is read with and without a byte order mark, with any line ending', () => {
     for (const mark of ['', '\ufeff']) {
       for (const end of ['\n', '\r\n', '\r']) {
         const text = `${mark}a: é${end}b: 2${end}`;
-        for (const bytes of [Buffer.from(text), utf16(text), utf16(text).swap16()]) {
-          assert.equal(readUserText(saved(bytes), 'it'), 'a: é\nb: 2\n');
-        }
+        assert.equal(readUserText(saved(text), 'it'), 'a: é\nb: 2\n');
       }
     }
   });
 
-  it('a legacy encoding is refused with the line, unless only comments have it', () => {
-    const read = (text: string) => readUserText(saved(Buffer.from(text, 'latin1')), 'it');
-    refused(() => read('a: 1\nb: "#é"\n'), /line 2 is not valid UTF-8/);
-    assert.match(read('# é\na: 1\n'), /a: 1/);
+  it('any other encoding is refused with the file and the line', () => {
+    const wrong = (bytes: Uint8Array, line: number) =>
+      refused(
+        () => readUserText(saved(bytes), 'it'),
+        RegExp(`file: line ${line} is not UTF-8.*iconv`),
+      );
+    wrong(Buffer.from('a: 1\nb: "#é"\n', 'latin1'), 2);
+    wrong(Buffer.from('# é\na: 1\n', 'latin1'), 1);
+    for (const text of ['a: 1', '\ufeffa: 1']) {
+      wrong(utf16(text), 1);
+      wrong(utf16(text).swap16(), 1);
+    }
   });
 
   it('a directory and a file past the size limit are refused', () => {
@@ -93,13 +99,10 @@ describe('user files', () => {
     wrong(['- &a0 x', ...levels].join('\n'), /aliases .* limit of 10000/);
   });
 
-  it('schedules and budgets may be UTF-16, and targets may have spaces', () => {
+  it('schedules and budgets may have a byte order mark, and targets may have spaces', () => {
     const entry = { at: 1, for: 1, fault: 'kill', target: 'n1, n2' };
-    assert.equal(
-      loadSchedule(saved(utf16(`\ufeff${JSON.stringify([entry])}`)))[0]?.target,
-      'n1,n2',
-    );
-    assert.equal(readBudget(saved(utf16('\ufeffkill p99 < 2s\r\n')))[0]?.limitMs, 2000);
+    assert.equal(loadSchedule(saved(`\ufeff${JSON.stringify([entry])}`))[0]?.target, 'n1,n2');
+    assert.equal(readBudget(saved('\ufeffkill p99 < 2s\r\n'))[0]?.limitMs, 2000);
   });
 
   it('a scenario with aliases and merge keys runs as if they were written out', () => {

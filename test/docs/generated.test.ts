@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { entries } from '#src/cli/commands';
-import { generators, regenerated } from '../../tools/docs/pages.ts';
+import { generators, pagesOfTypes, regenerated } from '../../tools/docs/pages.ts';
 
 describe('the generated references', () => {
-  // api-reference.test.ts checks the API reference, because loading the types takes seconds.
-  for (const page of Object.keys(generators).filter((one) => one !== 'docs/api.md')) {
+  // api-reference.test.ts checks the others, because loading the types takes seconds.
+  for (const page of Object.keys(generators).filter((one) => !pagesOfTypes.includes(one))) {
     it(`are current in ${page}`, async () => {
       assert.ok((await regenerated(page)) === readFileSync(page, 'utf8'), 'run `npm run docs`');
     });

@@ -48,9 +48,6 @@ function problemOf(page: string, link: string): string | undefined {
     : 'has no such heading';
 }
 
-/** A page that a released message names stays as a link to its new place. */
-const hasMoved = (page: string): boolean => /^Moved to \[[^\]]+\]\(\S+\)\.\n$/.test(proseOf(page));
-
 describe('the links of the manual', () => {
   const pages = ['README.md', 'AGENTS.md', 'ARCHITECTURE.md', ...globSync('docs/**/*.md')];
 
@@ -79,7 +76,7 @@ describe('the links of the manual', () => {
     );
     assert.deepEqual(
       globSync('*.md', { cwd: 'docs' })
-        .filter((page) => !listed.includes(page) && !hasMoved(`docs/${page}`))
+        .filter((page) => !listed.includes(page))
         .sort(),
       ['README.md'],
     );
@@ -88,17 +85,15 @@ describe('the links of the manual', () => {
   it('lead from every page back to the table of contents', () => {
     const pages = globSync('docs/*.md').filter((page) => page !== 'docs/README.md');
     assert.deepEqual(
-      pages.filter((page) => !linksOf(page).includes('README.md') && !hasMoved(page)),
+      pages.filter((page) => !linksOf(page).includes('README.md')),
       [],
     );
   });
 
   it('exist wherever a help text or message names a page', () => {
-    const named = globSync('{src,nemesis,workloads,reports,checkers}/**/*.ts')
-      .filter((file) => !file.startsWith('checkers/porcupine-ts/'))
-      .flatMap(
-        (file) => readFileSync(file, 'utf8').match(/(?<![\w/])docs\/[\w-]+\.md(#[\w-]+)?/g) ?? [],
-      );
+    const named = globSync('{src,nemesis,workloads,reports,checkers,study}/**/*.ts').flatMap(
+      (file) => readFileSync(file, 'utf8').match(/(?<![\w/])docs\/[\w-]+\.md(#[\w-]+)?/g) ?? [],
+    );
     assert.deepEqual(
       [...new Set(named)].filter((link) => problemOf('README.md', link) !== undefined),
       [],

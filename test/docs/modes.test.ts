@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { hostNames, modeOf, schedulerNames } from '#packages/core/stepped-modes';
 
-/** The cells of the table in concepts.md whose first column has this heading, without markup. */
+/**
+ * The cells of the table in stepped-nodes.md whose first column has this heading, without markup.
+ */
 function rowsOf(heading) {
-  const tables = readFileSync('docs/concepts.md', 'utf8').split('\n\n');
+  const tables = readFileSync('docs/stepped-nodes.md', 'utf8').split('\n\n');
   const [, , ...rows] = tables.find((one) => one.startsWith(`| ${heading} |`)).split('\n');
   const plain = (cell) => cell.replace(/\[(.*?)\]\(.*?\)|`/g, '$1').trim();
   return rows.map((row) => row.split('|').slice(1).map(plain));

@@ -5,7 +5,7 @@ import { uses, usesOf, ways, worldsOf } from '../integration/matrix/ways.ts';
 describe('the matrix of ways and uses', () => {
   it('has every way that the manual recommends', () => {
     const [choices] = readFileSync('docs/connect.md', 'utf8').split('\n## ');
-    const pages = [...choices.matchAll(/^\|[^|]+\|[^|]*?\]\((.*?)\)/gm)].map(([, page]) => page);
+    const pages = [...choices.matchAll(/^\|.*?\]\((.*?)\)/gm)].map(([, page]) => page);
     assert.deepEqual(new Set(pages), new Set(ways.map(({ page }) => page)));
   });
 

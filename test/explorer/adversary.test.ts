@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { commonStartMs } from '#src/adapter/stepped/clock';
-import { Calm } from '#src/adapter/stepped/explorer/calm';
+import { FaultFreePhase } from '#src/adapter/stepped/explorer/fault-free-phase';
 import { runBatch } from '#src/adapter/stepped/explorer/in-module';
 import { replayOf } from '#src/adapter/stepped/explorer/policy';
 import { withSeededRandom } from '#src/adapter/stepped/module';
@@ -36,7 +36,7 @@ function assertNames(setup, namesIn, expected, fewestEpisodes = 15) {
   const seen = new Set();
   const isComplete = () => expected.every((name) => seen.has(name));
   for (let seed = 0; seed < fewestEpisodes || (seed < 2000 && !isComplete()); seed += 1)
-    for (const name of namesIn(explore(setup, seed).world.trace)) seen.add(name);
+    for (const name of namesIn(explore(setup, seed).state.trace)) seen.add(name);
   assert.deepEqual(seen, new Set(expected));
 }
 
@@ -47,8 +47,8 @@ describe('the adversary', () => {
       fc.property(fc.nat(), links, (seed, kind) => {
         const setup = changing(['read', 'write', 'membership', 'rejoin'], [...kinds, 'transfer']);
         setup.episode.links = kind;
-        const { world, steps } = explore(setup, seed);
-        const stored = JSON.stringify({ ...setup.episode, actions: world.trace });
+        const { state, steps } = explore(setup, seed);
+        const stored = JSON.stringify({ ...setup.episode, actions: state.trace });
         const { actions } = episodeSchema.parse(JSON.parse(stored));
         const replayed = drive(worldOf(setup, [], seed), replayOf(actions));
         assert.equal(JSON.stringify(replayed), JSON.stringify(steps));
@@ -73,7 +73,7 @@ describe('the adversary', () => {
       const seen = new Set();
       // These nodes never respond, so that they need no state machine.
       for (let seed = 0; seed < 3 || (seed < 200 && seen.size < expected.length); seed += 1)
-        for (const name of invoked(explore(setup, seed, () => []).world.trace)) seen.add(name);
+        for (const name of invoked(explore(setup, seed, () => []).state.trace)) seen.add(name);
       assert.deepEqual(seen, new Set(expected));
     };
     const all = { cas: true, delete: true, emptyValues: true };
@@ -104,23 +104,23 @@ describe('the adversary', () => {
     const setup = setupWith({ rate: 10, episode: { ms: 3000, faults: ['partition', 'kill'] } });
     for (const seed of upTo(5)) {
       const serves = ({ now }) => now - commonStartMs >= 8000;
-      const { clients, elapsedMs } = explore(setup, seed, toyCluster({ serves })).world;
+      const { clients, elapsedMs } = explore(setup, seed, toyCluster({ serves })).state;
       assert.ok(clients.updates > 0 && elapsedMs >= 11_000, `seed ${seed}: ${elapsedMs} ms`);
     }
   });
 
   it('ends the episode of nodes that never serve', () => {
-    const { elapsedMs } = explore(setupWith(), 1, toyCluster({ serves: () => false })).world;
+    const { elapsedMs } = explore(setupWith(), 1, toyCluster({ serves: () => false })).state;
     assert.ok(elapsedMs <= 200_000, `${elapsedMs} ms`);
   });
 });
 
-describe('the calm phase', () => {
+describe('the fault-free phase', () => {
   function stalls(isServing, absent = []) {
-    const world = worldOf(setupWith({ episode: { outage: { nodes: 1, kind: 'kill' } } }));
-    const calm = new Calm(world, absent);
-    drive(world, calm, toyCluster({ serves: () => isServing(world) }));
-    return calm.hasStalled;
+    const state = worldOf(setupWith({ episode: { outage: { nodes: 1, kind: 'kill' } } }));
+    const faultFree = new FaultFreePhase(state, absent);
+    drive(state, faultFree, toyCluster({ serves: () => isServing(state) }));
+    return faultFree.hasStalled;
   }
 
   it('stalls if no node serves', () => {
@@ -133,13 +133,13 @@ describe('the calm phase', () => {
     const lagging = (applies) => {
       let responses = 0;
       const step = toyCluster({ applies });
-      const world = worldOf(setupWith());
-      const calm = new Calm(world, []);
+      const state = worldOf(setupWith());
+      const faultFree = new FaultFreePhase(state, []);
       const isResponse = ({ type }) => type === 'respond';
-      drive(world, calm, (inputs) =>
+      drive(state, faultFree, (inputs) =>
         step(inputs).filter((one) => !isResponse(one) || ++responses > 1),
       );
-      return calm.hasStalled;
+      return faultFree.hasStalled;
     };
     assert.deepEqual([lagging(() => true), lagging((node) => node !== 'n3')], [false, true]);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { fewerActions, withoutEmptyPartitions } from '#src/batch/hunt/shrink/fewer-actions';
+import { fewerActions } from '#src/batch/hunt/shrink/fewer-actions';
 import { upTo } from './set-up.ts';
 
 const numbered = (actions) => actions.map((action, i) => ({ ...action, id: i + 1 }));
@@ -39,7 +39,7 @@ describe('shrinking the actions of an episode', () => {
       { numRuns: 30 },
     ));
 
-  it('keeps partitions and their heals, but no other fault', async () => {
+  it('removes the faults that make no difference, partitions too', async () => {
     const faults = ['partition', 'kill'].map((kind) => ({
       do: 'inject',
       fault: { kind },
@@ -47,7 +47,7 @@ describe('shrinking the actions of an episode', () => {
     }));
     const heals = [1, 2].map((of) => ({ do: 'heal', of }));
     const { best } = await shrunk(numbered([...faults, ...heals, ...steps(3)]), needing([6]));
-    assert.deepEqual(idsOf(best), [1, 3, 6]);
+    assert.deepEqual(idsOf(best), [6]);
   });
 
   it('merges the time that must pass, up to an election timeout at once', async () => {
@@ -71,26 +71,5 @@ describe('shrinking the actions of an episode', () => {
 
   it('stops when the trials are over', async () => {
     assert.equal((await shrunk(numbered(steps(40)), () => undefined, 3)).runs, 3);
-  });
-});
-
-describe('a partition of a shrunk episode', () => {
-  it('is removed if it encloses only other faults', () => {
-    const inject = (id, kind) => ({ do: 'inject', id, fault: { kind }, nodes: ['n1'] });
-    const heal = (id, of) => ({ do: 'heal', id, of });
-    const actions = [
-      inject(1, 'partition'),
-      inject(2, 'kill'),
-      heal(3, 2),
-      heal(4, 1),
-      inject(5, 'partition'),
-      { do: 'time', id: 6, ms: 100 },
-      heal(7, 5),
-      inject(8, 'partition'),
-    ];
-    assert.deepEqual(
-      withoutEmptyPartitions(actions).map(({ id }) => id),
-      [2, 3, 5, 6, 7, 8],
-    );
   });
 });

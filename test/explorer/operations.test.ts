@@ -10,13 +10,13 @@ describe('a replacement', () => {
   /** A world in which n3 has stored a record, has been removed, and is stopped. */
   function removed({ nodes = names, replaces = true } = {}) {
     const script = scripted({ nodes, spares: ['n9'], episode: { replaces } });
-    const { act, emit, world } = script;
+    const { act, emit, state } = script;
     const operate = (f, subject, ...effects) =>
       act({ do: 'operate', node: 'n1', f, subject }, ...effects);
     const invoke = () => act({ do: 'invoke', node: 'n1', op: { f: 'write', key: 'k', value: 1 } });
-    const respond = () => emit({ type: 'respond', node: 'n1', id: world.clients.lastId });
+    const respond = () => emit({ type: 'respond', node: 'n1', id: state.clients.lastId });
     const remove = (node) => {
-      const rest = world.nodeOf('n1').members.filter((one) => one !== node);
+      const rest = state.nodeOf('n1').members.filter((one) => one !== node);
       operate('remove-member', node, ...reported(rest));
     };
     emit(...reported(nodes), write('n3', 'vote'), send('n3', 'n1', 'old'), send('n1', 'n3', 'old'));
@@ -38,8 +38,8 @@ describe('a replacement', () => {
   });
 
   it('delivers the messages of the old machine, but none for it', () => {
-    const { operate, stop, update, act, world } = removed();
-    const [from, to] = world.outbox.map(({ from, to, by, nth, shape }) => ({
+    const { operate, stop, update, act, state } = removed();
+    const [from, to] = state.outbox.map(({ from, to, by, nth, shape }) => ({
       do: 'deliver',
       from: from.name,
       node: to.name,
@@ -74,7 +74,7 @@ describe('a replacement', () => {
     it(`is skipped if ${why}`, () => {
       const script = removed(options);
       prepare(script);
-      assert.ok(script.world.nodeOf('n3').isDecommissioned);
+      assert.ok(script.state.nodeOf('n3').isDecommissioned);
       assert.deepEqual(script.operate('add-member', 'n3'), []);
     });
   }
@@ -82,7 +82,7 @@ describe('a replacement', () => {
   it('is made by the adversary, which then delivers old messages again', () => {
     const setup = setupWith({ spares: ['n4'], episode: { replaces: true, spares: 1, ms: 10_000 } });
     const hasOldMessage = (seed) => {
-      const { nodes, trace } = explore(setup, seed).world;
+      const { nodes, trace } = explore(setup, seed).state;
       const { name } = nodes.find((one) => one.wasReplaced) ?? {};
       const at = trace.findIndex(({ f, subject }) => f === 'add-member' && subject === name);
       return at >= 0 && trace.slice(at).some(({ from, by }) => from === name && by < trace[at].id);

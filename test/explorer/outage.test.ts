@@ -5,7 +5,7 @@ import { scripted, upTo } from './set-up.ts';
 describe('the nodes that stay down after an episode', () => {
   const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const episode = { outage: { nodes: 2, kind: 'kill' } };
-  const outagesIn = ({ world }) => upTo(40).map((seed) => absentIn(world, seed));
+  const outagesIn = ({ state }) => upTo(40).map((seed) => absentIn(state, seed));
 
   it('leave the quorum with the follower that has applied least', () => {
     const script = scripted({ nodes: five, episode });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { effectsIn } from '#src/adapter/stepped/contract';
-import { Calm } from '#src/adapter/stepped/explorer/calm';
 import { EpisodeRun } from '#src/adapter/stepped/explorer/episode';
+import { FaultFreePhase } from '#src/adapter/stepped/explorer/fault-free-phase';
 import { replayOf } from '#src/adapter/stepped/explorer/policy';
 import { drive, explore, send, setupWith, upTo, worldOf } from './set-up.ts';
 
@@ -89,7 +89,7 @@ describe("the network of a program's own clients", () => {
       const keeps = fc.array(fc.nat(5), { minLength: 20, maxLength: 40 });
       fc.assert(
         fc.property(fc.nat(), keeps, (seed, kept) => {
-          const { trace } = explore(setup, seed, tally(counts, toyService())).world;
+          const { trace } = explore(setup, seed, tally(counts, toyService())).state;
           const actions = trace.filter((_, i) => kept[i % kept.length] < 5);
           drive(worldOf(setup, [], seed), replayOf(actions), tally(counts, toyService()));
         }),
@@ -102,7 +102,7 @@ describe("the network of a program's own clients", () => {
   it('loses nothing in a hunt without faults', () => {
     const [setup, counts] = [setupOf('stream', { faults: [], links: 'reliable' }), noCounts()];
     for (const seed of upTo(10)) {
-      const { clients } = explore(setup, seed, tally(counts, toyService())).world;
+      const { clients } = explore(setup, seed, tally(counts, toyService())).state;
       assert.ok(clients.updates > 0);
     }
     assert.deepEqual(kindsIn(counts), []);
@@ -111,18 +111,18 @@ describe("the network of a program's own clients", () => {
   it('reports every loss on a connection, so that a client without a timeout returns', () => {
     const setup = { ...setupOf('stream'), clients: 2 };
     for (const seed of upTo(20)) {
-      const actions = explore(setup, seed, toyService(Infinity)).world.trace;
-      const [world, step] = [worldOf(setup, [], seed), toyService(Infinity)];
-      const run = new EpisodeRun(world, replayOf(actions.filter((_, i) => i % 7 > 0)), () => false);
+      const actions = explore(setup, seed, toyService(Infinity)).state.trace;
+      const [state, step] = [worldOf(setup, [], seed), toyService(Infinity)];
+      const run = new EpisodeRun(state, replayOf(actions.filter((_, i) => i % 7 > 0)), () => false);
       const finish = () => {
         for (let inputs = run.nextInputs(); inputs; inputs = run.nextInputs())
           run.take(step(inputs));
       };
       finish();
-      const calm = new Calm(world, []);
-      run.policy = calm;
+      const faultFree = new FaultFreePhase(state, []);
+      run.policy = faultFree;
       finish();
-      assert.equal(calm.hasStalled, false);
+      assert.equal(faultFree.hasStalled, false);
     }
   });
 });

@@ -5,13 +5,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { enterCommandScope } from '#packages/core/command-scope';
-import { Host } from '#src/adapter/stepped/explorer/host';
 import { runInLanes } from '#src/adapter/stepped/explorer/lanes';
+import { SearchRunner } from '#src/adapter/stepped/explorer/search-runner';
 import { Session } from '#src/adapter/stepped/explorer/session';
 import { workloadIn } from '#src/adapter/stepped/explorer/workloads';
 import { steppedSystem } from '#src/adapter/stepped/system';
 import { useBudgetClock } from '#src/batch/budget-clock';
-import { shrinkEpisode } from '#src/batch/hunt/shrink/episode';
+import { shrinkEpisode, withNeededLosses } from '#src/batch/hunt/shrink/episode';
 import { shrinkFailure } from '#src/batch/hunt/shrink/shrink-failure';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { explorerFor, named } from '#src/run/loop/run-stepped';
@@ -34,7 +34,7 @@ describe('a search of a program', () => {
   /** Of three episodes, only the first has a request. */
   async function suspicionsOf(adapter) {
     using _ = enterCommandScope();
-    using host = new Host(steppedSystem(...adapter), setupWith(), undefined, []);
+    using runner = new SearchRunner(steppedSystem(...adapter), setupWith(), undefined, []);
     const request = { do: 'invoke', id: 2, node: 'n1', op: { f: 'read', key: '0', value: null } };
     const wait = (id) => ({ do: 'time', id, ms: 100 });
     const tasks = [request, wait(2), wait(2)].map((action, seed) => ({
@@ -43,8 +43,8 @@ describe('a search of a program', () => {
       hasRules: false,
       actions: [wait(1), action, wait(3)],
     }));
-    await host.abilities();
-    return (await host.run(tasks)).map(({ suspect }) => suspect?.name);
+    await runner.abilities();
+    return (await runner.run(tasks)).map(({ suspect }) => suspect?.name);
   }
 
   const withClusters = (onInputs = '') => {
@@ -120,6 +120,8 @@ describe('a search of a program', () => {
     await shrinkEpisode({
       smallest: () => ({ spec, outcome: { history: [] } }),
       async fails(smaller) {
+        const crashes = smaller.episode.actions.filter(({ fault }) => faults.includes(fault?.kind));
+        if (crashes.length < 2) return false;
         spec = smaller;
         return true;
       },
@@ -134,6 +136,45 @@ describe('a search of a program', () => {
     const { actions } = await shrunk(thirdStart(restarts));
     const kinds = actions.flatMap(({ fault }) => fault?.kind ?? []);
     assert.deepEqual([kinds.length, new Set(kinds).size], [2, 1]);
+  });
+
+  it('removes each needless fault, even if the quick checks have no time', async () => {
+    using _ = enterCommandScope();
+    const needless = [{ kind: 'pause' }, { kind: 'clock', offsetMs: 5 }, { kind: 'partition' }].map(
+      (fault, i) => ({ do: 'inject', id: 5 + i, fault, nodes: ['n2'] }),
+    );
+    const { actions } = await shrunk(thirdStart([...needless, ...restarts]), () => true);
+    assert.deepEqual(
+      actions.flatMap(({ fault }) => fault?.kind ?? []),
+      faults,
+    );
+  });
+
+  it('finds the links whose lost messages a failure needs', async () => {
+    using _ = enterCommandScope();
+    // Every node greets all others. n2 crashes at its first tick, unless n1's or n3's has arrived.
+    const source = `let isGreeted;
+    export default (inputs) =>
+      inputs.flatMap(({ type, node, nodes, from }) => {
+        if (type === 'start') {
+          isGreeted = false;
+          return nodes.filter((to) => to !== node).map((to) => ({ type: 'send', node, to, body: 1 }));
+        }
+        isGreeted ||= node === 'n2' && ['n1', 'n3'].includes(from);
+        const isDue = type === 'tick' && node === 'n2' && !isGreeted;
+        return isDue ? { type: 'panic', node, text: 'alone' } : [];
+      });`;
+    const [adapter, file] = adapterOf(source, { module: './node.mjs' });
+    addStepped(adapter, file, file);
+    const drawn = drawTest({ system: 'small', nodes: 4 }, 1);
+    const actions = [{ do: 'time', id: 1, ms: 1000 }];
+    const test = { ...drawn, episode: { ...drawn.episode, links: 'datagram', actions } };
+    const found = await withNeededLosses(test, () => false);
+    assert.deepEqual(found.episode.neededLosses.links, [
+      ['n1', 'n2'],
+      ['n3', 'n2'],
+    ]);
+    assert.equal(await withNeededLosses(test, () => true), test);
   });
 
   it('begins with a shorter episode if goroutines stall in a long one', async () => {
@@ -156,7 +197,7 @@ describe('a search of a program', () => {
     using _scope = enterCommandScope();
     let nowMs = 0;
     using _clock = useBudgetClock({ nowMs: () => ++nowMs, after: () => undefined });
-    const verdict = { kind: 'failed', by: 'crash', name: 'x', explanation: '', signature: 'x' };
+    const verdict = { kind: 'failed', by: 'crash', name: 'x', explanation: '', stepKind: 'x' };
     const outcome = { verdict, history: [], traceHash: 'h' };
     const run = async () => outcome;
     const { spec } = await shrinkFailure(

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { Rewinds } from '#src/adapter/stepped/explorer/rewinds';
-import { signatureOf } from '#src/adapter/stepped/explorer/signature';
+import { stepKindOf } from '#src/adapter/stepped/explorer/step-kind';
 import { setupWith, worldOf, write } from './set-up.ts';
 
 describe('a record that goes back', () => {
   /** Whether the step of the last record has another signature than the one before it. */
   function standsOut(...records: [node: string, record: object][]) {
-    const [world, rewinds] = [worldOf(setupWith()), new Rewinds()];
+    const [state, rewinds] = [worldOf(setupWith()), new Rewinds()];
     const signatures = records.map(([node, record]) =>
-      signatureOf(
+      stepKindOf(
         { do: 'step', id: 1, node },
         [write(node, record)],
-        world.nodeOf(node),
-        world,
+        state.nodeOf(node),
+        state,
         rewinds,
       ),
     );

@@ -2,9 +2,9 @@
 
 import { Adversary } from '#src/adapter/stepped/explorer/adversary';
 import { EpisodeRun } from '#src/adapter/stepped/explorer/episode';
-import { drawProfile } from '#src/adapter/stepped/explorer/profile';
+import { profileOf } from '#src/adapter/stepped/explorer/profile';
+import { EpisodeState } from '#src/adapter/stepped/explorer/state';
 import { workloadIn } from '#src/adapter/stepped/explorer/workloads';
-import { World } from '#src/adapter/stepped/explorer/world';
 import { Payload } from '#src/adapter/stepped/payload';
 
 export const upTo = (length) => Array.from({ length }, (_, i) => i);
@@ -28,8 +28,8 @@ export const setupWith = ({ episode = {}, ...fields } = {}) => ({
   episode: { seed: 1, ms: 4000, faults: [], links: 'datagram', spares: 0, ...episode },
 });
 
-export const worldOf = (setup, witnesses = [], seed = 1) =>
-  new World(setup, seed, workloadIn(setup), witnesses);
+export const worldOf = (setup, observers = [], seed = 1) =>
+  new EpisodeState(setup, seed, workloadIn(setup), observers);
 
 const payloadOf = (value) => new Payload(JSON.stringify(value), value);
 
@@ -43,23 +43,23 @@ export const write = (node, record, flags = {}) => ({
 });
 
 /** A started world whose actions and effects a test writes by hand. */
-export function scripted(fields = {}, witnesses = []) {
-  const world = worldOf(setupWith(fields), witnesses);
-  world.start();
+export function scripted(fields = {}, observers = []) {
+  const state = worldOf(setupWith(fields), observers);
+  state.start();
   /** Returns the inputs of the action. `effects` are the response to them. */
   const act = (action, ...effects) => {
-    const inputs = world.begin({ id: world.nextId(), ...action });
-    world.perform(effects);
+    const inputs = state.begin({ id: state.nextId(), ...action });
+    state.perform(effects);
     return inputs;
   };
   return {
-    world,
+    state,
     act,
     /** Lets a tick pass, to which the nodes respond with these effects. */
     emit: (...effects) => act({ do: 'time', ms: 100 }, ...effects),
     /** Returns a function that heals the fault, and returns the inputs of that. */
     inject: (fault, ...nodes) => {
-      const id = world.nextId();
+      const id = state.nextId();
       act({ do: 'inject', id, fault, nodes });
       return () => act({ do: 'heal', of: id });
     },
@@ -99,8 +99,8 @@ export function toyCluster({ serves = (_input) => true, applies = (_node) => tru
 }
 
 /** Runs a policy to its end, and returns the inputs of each step. */
-export function drive(world, policy, step = toyCluster()) {
-  const run = new EpisodeRun(world, policy, () => false);
+export function drive(state, policy, step = toyCluster()) {
+  const run = new EpisodeRun(state, policy, () => false);
   const steps = [];
   for (let inputs = run.nextInputs(); inputs; inputs = run.nextInputs()) {
     steps.push(inputs);
@@ -111,7 +111,7 @@ export function drive(world, policy, step = toyCluster()) {
 
 /** Runs the adversary's episode of a seed. */
 export function explore(setup, seed, step = toyCluster()) {
-  const world = worldOf(setup, [], seed);
-  const adversary = new Adversary(world, drawProfile(setup, seed), seed, setup.episode.ms);
-  return { world, steps: drive(world, adversary, step) };
+  const state = worldOf(setup, [], seed);
+  const adversary = new Adversary(state, profileOf(setup, seed), seed, setup.episode.ms);
+  return { state, steps: drive(state, adversary, step) };
 }

@@ -6,7 +6,7 @@ import { drive, explore, setupWith, worldOf } from './set-up.ts';
 const faults = ['kill', 'power-loss', 'pause', 'slow-link'];
 
 /**
- * Replays subsequences of the adversary's episodes. `watch` returns a witness, which asserts the
+ * Replays subsequences of the adversary's episodes. `watch` returns an observer, which asserts the
  * property and calls `count` each time.
  */
 function forSubsequences(setup, watch) {
@@ -14,11 +14,11 @@ function forSubsequences(setup, watch) {
   const keeps = fc.array(fc.nat(5), { minLength: 20, maxLength: 40 });
   fc.assert(
     fc.property(fc.nat(), keeps, (seed, kept) => {
-      const actions = explore(setup, seed).world.trace.filter((_, i) => kept[i % kept.length] < 5);
-      const witnesses = [];
-      const world = worldOf(setup, witnesses, seed);
-      witnesses.push(watch(() => (checks += 1), world));
-      drive(world, replayOf(actions));
+      const actions = explore(setup, seed).state.trace.filter((_, i) => kept[i % kept.length] < 5);
+      const observers = [];
+      const state = worldOf(setup, observers, seed);
+      observers.push(watch(() => (checks += 1), state));
+      drive(state, replayOf(actions));
     }),
     { numRuns: 30 },
   );

@@ -7,8 +7,8 @@ import {
   EdnMap,
   EdnParser,
   EdnTagged,
-} from '#checkers/porcupine-ts/src/history/edn-parser';
-import { plain } from '#checkers/porcupine-ts/src/history/edn-values';
+} from '#packages/porcupine-ts/src/history/edn-parser';
+import { plain } from '#packages/porcupine-ts/src/history/edn-values';
 import { anyCodePoint } from '#test/support/unicode';
 
 /** Parses a string that must contain exactly one value. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { ednReader } from '#checkers/porcupine-ts/src/history/edn';
-import { jepsenLogReader } from '#checkers/porcupine-ts/src/history/jepsen-log';
-import { jsonReader } from '#checkers/porcupine-ts/src/history/json';
-import { jsonlReader } from '#checkers/porcupine-ts/src/history/jsonl';
-import type { FormatReader } from '#checkers/porcupine-ts/src/history/reader';
-import { tableReader } from '#checkers/porcupine-ts/src/history/table';
 import { BadInput } from '#packages/core/errors';
 import { type HistoryFormat, parseHistory } from '#packages/core/history/index';
+import { ednReader } from '#packages/porcupine-ts/src/history/edn';
+import { jepsenLogReader } from '#packages/porcupine-ts/src/history/jepsen-log';
+import { jsonReader } from '#packages/porcupine-ts/src/history/json';
+import { jsonlReader } from '#packages/porcupine-ts/src/history/jsonl';
+import type { FormatReader } from '#packages/porcupine-ts/src/history/reader';
+import { tableReader } from '#packages/porcupine-ts/src/history/table';
 
 const parse = (format: HistoryFormat, text: string) =>
   parseHistory(text, { format, file: `h.${format}` });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { planRounds } from '#src/batch/compare/compare';
 import { declaredSpace, toleratedKinds } from '#src/batch/hunt/generate/declared';
-import { owedClaims } from '#src/batch/hunt/situations/claims';
+import { requiredClaims } from '#src/batch/hunt/situations/claims';
 import { hasUnknownLeader } from '#src/batch/unknown-leader';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { addMaelstrom, systems } from '#src/systems/index';
@@ -41,7 +41,7 @@ describe('the adapter of a Maelstrom node', () => {
 
   it("is not advised to declare a server's requests", () => {
     const events = { leader: 'leads (?<term>\\d+)', snapshot: 'installed (?<index>\\d+)' };
-    const advice = JSON.stringify(owedClaims({ system: add({ events }) }, 'sim'));
+    const advice = JSON.stringify(requiredClaims({ system: add({ events }) }, 'sim'));
     assert.match(advice, /snapshot threshold/);
     assert.doesNotMatch(advice, /POST|server|client|maxValueSize/);
   });
@@ -56,7 +56,6 @@ describe('the adapter of a Maelstrom node', () => {
       const [mine, paxos] = specs[0].toSorted((a, b) => a.system.localeCompare(b.system));
       assert.deepEqual([names, mine.workload, paxos.workload], [order, 'lin-kv', 'register']);
       assert.equal(mine.workloadOptions['dedicatedReaders'], false);
-      assert.equal(mine.workloadVersion, 2, 'a follower that refuses is not an outage');
       assert.deepEqual(mine.schedule, paxos.schedule);
       assert.ok(mine.schedule.every(({ fault }) => mine.nemesis.includes(fault.kind)));
       assert.ok(!hasUnknownLeader(mine) && mine.schedule.some(({ target }) => target === 'leader'));

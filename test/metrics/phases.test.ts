@@ -43,7 +43,7 @@ describe('downtime by phase', () => {
       { fromNs: fromMs * ms, toNs: toMs * ms },
       milestones({ ...failover, ...events }),
     );
-  const none = { detection: 0, election: 0, commit: 0, return: 0, other: 0, quorum: 0 };
+  const none = { detection: 0, election: 0, commit: 0, return: 0, other: 0, quorum: 0, healed: 0 };
 
   it('ends the phases at the first campaign, the new leader and its first commit', () => {
     assert.deepEqual(phasesOf({}), {
@@ -53,6 +53,7 @@ describe('downtime by phase', () => {
       return: 100,
       other: 0,
       quorum: 0,
+      healed: 0,
     });
   });
 
@@ -111,6 +112,7 @@ describe('downtime by phase', () => {
       return: 500,
       other: 0,
       quorum: 0,
+      healed: 0,
     });
     assert.equal(phasesOf({ campaigns: [] }), undefined);
   });
@@ -155,7 +157,11 @@ describe('downtime by phase', () => {
     const read = await readMilestones(folder, ['n1', 'n2', 'n3'], 100).finally(() =>
       rmSync(folder, { recursive: true }),
     );
-    assert.deepEqual(read, { campaigns: [{ timeNs: 20, node: 'n2' }], commitsNs: [10, 40] });
+    assert.deepEqual(read, {
+      campaigns: [{ timeNs: 20, node: 'n2' }],
+      commitsNs: [10, 40],
+      commitIndices: [1, 2],
+    });
   });
 });
 

@@ -3,7 +3,7 @@ import { costIn } from '#packages/core/metrics/episode-cost';
 import { TrafficTally, trafficOfSamples } from '#packages/core/metrics/traffic';
 import { messageTypeOf } from '#src/adapter/stepped/message-types';
 import { Payload } from '#src/adapter/stepped/payload';
-import { trafficOfLog, trafficWitness } from '#src/run/folder/traffic-file';
+import { LogTraffic, trafficWitness } from '#src/run/folder/traffic-file';
 
 const ms = 1e6;
 
@@ -19,6 +19,8 @@ const message = (atMs, label, size) => ({
 });
 const disk = (atMs, kind) => ({ timeNs: atMs * ms, node: 'n2', kind: 'disk', change: { kind } });
 
+const trafficOfLog = (events) => new LogTraffic().add(events).finish();
+
 describe('cost by cause', () => {
   const log = [
     message(10, 'Append', 100),
@@ -33,6 +35,13 @@ describe('cost by cause', () => {
   ];
   const costOf = (events, samples = []) =>
     costIn({ samples, traffic: trafficOfLog(events).bins() }, [{ fromNs: 0, toNs: 100 * ms }], 2);
+
+  it('counts the same wherever the log is split into batches', () => {
+    for (const at of log.keys()) {
+      const split = new LogTraffic().add(log.slice(0, at)).add(log.slice(at)).finish();
+      assert.deepEqual(split.bins(), trafficOfLog(log).bins());
+    }
+  });
 
   it('attributes an fsync to the input that preceded its write', () => {
     assert.deepEqual(trafficOfLog(log).bins(), [

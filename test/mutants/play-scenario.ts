@@ -4,8 +4,8 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { parseScenario } from '#src/builtin/scenario/parse';
-import { playScenario } from '#src/builtin/scenario/play';
+import { parseScenario } from '#study/scenario/parse';
+import { playScenario } from '#study/scenario/play';
 
 function play(file: string): { readonly passed: boolean; readonly found: readonly string[] } {
   try {

@@ -16,10 +16,11 @@ import { applyEdits, filesOf, type Mutant } from './mutant.ts';
 
 const root = process.env['DISSENT_MUTANT_ROOT'] ?? fileURLToPath(new URL('../..', import.meta.url));
 
-/** Releases up to 0.2.0 have the built-in algorithms in other folders. */
+/** Another checkout may be of a release that has the algorithms in other folders. */
 function pathOf(file: string): string {
-  const former = file.replace(/^src\/builtin\/(consensus|node)\//, 'src/$1/');
-  return join(root, existsSync(join(root, file)) ? file : former);
+  const builtin = file.replace(/^study\/algorithms\//, 'src/builtin/consensus/');
+  const earliest = builtin.replace(/^src\/builtin\/(consensus|node)\//, 'src/$1/');
+  return join(root, [file, builtin].find((one) => existsSync(join(root, one))) ?? earliest);
 }
 
 function textOf({ source }: LoadFnOutput): string {

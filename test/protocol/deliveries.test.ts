@@ -4,7 +4,7 @@ import { logMonitor } from '#checkers/invariants/log-monitor';
 import { eventLine, eventsOf, recordEffect, reportedKeys } from '#src/adapter/stepped/events';
 import { withLoggedWitness } from '#src/run/analyze/evidence';
 import { withSymptoms } from '#src/run/analyze/signature';
-import { isSameFailure, symptomsIn } from '#src/run/analyze/verdict';
+import { symptomsIn } from '#src/run/analyze/verdict';
 import { EventList } from '#src/system-kind/events/event-list';
 import { patternsOf } from '#src/system-kind/events/patterns';
 import { EventRecorder } from '#src/system-kind/events/recorder';
@@ -67,21 +67,13 @@ describe('a wrong delivery to a state machine', () => {
     );
   });
 
-  it('explains a later stall, and is the panic that older repros have recorded', async () => {
+  it('explains a later stall', async () => {
     const verdict = await withSymptoms(
       { kind: 'failed', by: 'invariant', name: '', explanation: '' },
       Object({ history: [], logs: new Map() }),
       { invariants: check([entry(4, 3)]) },
       [Object({ rule: 'nodes-end-alike', reason: '', duringNs: [1, 2] })],
     );
-    const isPanic = (text: string) =>
-      isSameFailure(verdict, {
-        by: 'crash',
-        name: '',
-        signature: `crash: panic: ${text} at main.(*labNode).apply (dissent_lab.go:163)`,
-      });
     assert.equal(symptomsIn(verdict).length, 1);
-    assert.ok(isPanic('Raft sent index N on applyCh after index N'));
-    assert.ok(!isPanic('index out of range'));
   });
 });

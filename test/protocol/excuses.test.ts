@@ -597,6 +597,38 @@ describe("a vote with its voter's previous term", () => {
 });
 
 describe('a quorum after a membership change', () => {
+  /** n1 leads four nodes, and commits an entry once these followers have it. */
+  const committed = (changed: string, followers: string[]) =>
+    played(
+      ({ elect, recorder }) => {
+        const n1 = elect('n1', 1, '', ['n2', 'n3', 'n4']);
+        recorder.reconfigure(changed);
+        for (const follower of followers) n1(follower, '1', 0)();
+        n1('n2', '1', 1, 1);
+      },
+      { size: 4, isFounded: false, toleratesMinority: true, skipRules: ['commit-own-term'] },
+    );
+
+  it('does not include a leader that has removed itself', () => {
+    assert.deepEqual(committed('n1', ['n2']), ['violated commit-quorum']);
+    assert.deepEqual(committed('n1', ['n2', 'n3']), []);
+  });
+
+  it('includes a follower only if its configuration does', () => {
+    assert.deepEqual(committed('n2', ['n2']), ['commit-quorum: half-quorum ()']);
+    assert.deepEqual(committed('n4', ['n2']), [
+      'rules-after-reconfiguration: reconfigured-node (commit-quorum)',
+    ]);
+  });
+
+  it('does not include the vote of a removed node', () => {
+    const elected = ({ elect, recorder }) => {
+      for (const node of ['n4', 'n5']) recorder.reconfigure(node);
+      elect('n2', 2, '1', ['n4'])('n3', '1', 1);
+    };
+    assert.deepEqual(played(elected, { size: 5 }), ['violated election-quorum']);
+  });
+
   it('counts as checked only if it is a majority of all nodes', () => {
     const outcomes = [['n3', 'n4'], ['n3']].map((voters) => {
       const { elect, recorder, result } = raft({ size: 5 });
@@ -753,6 +785,19 @@ describe('an even cluster that served nothing', () => {
       assert.equal(refusalIn(1, Object(spec), { system: 'raft' }, Object(outcome)), undefined);
     }
   });
+
+  it('may have refused its size after an election only while it formed', () => {
+    const spec = { ...buildSpec({ system: 'raft', world: 'sim' }, 1), focus: 'even-cluster' };
+    const kindAfter = (value) => {
+      const outcome = {
+        verdict: { kind: 'failed', by: 'crash', name: 'crash', explanation: 'n4 exited' },
+        history: [{ type: 'info', f: 'node-exit', value }],
+        invariants: { eventCounts: { becomeLeader: 1 } },
+      };
+      return refusalIn(1, Object(spec), { system: 'raft' }, Object(outcome))?.verdict.kind;
+    };
+    assert.deepEqual([{ isInFormation: true }, undefined].map(kindAfter), ['idle', undefined]);
+  });
 });
 
 describe('a confirmed stall', () => {
@@ -774,14 +819,20 @@ describe('a confirmed stall', () => {
   it("is not confirmed again by a shrinker's candidate, but by its result", async () => {
     const spec = Object({ ...buildSpec({ system: 'raft' }, 4), sim: { stepLoop: {} } });
     const stalled = { ...(await probedVoters({ n1: 5, n2: 5, n3: 4 }, {})), originNs: 0 };
-    async function runsOf(changes: object): Promise<number> {
+    async function runsOf(changes: object, trustsStall = false): Promise<number> {
       const run = mock.fn(async () => Object({ ...stalled, endNs: 1e12 }));
-      await runConfirmingStalls({ spec: { ...spec, ...changes }, stopsAtCrash: true }, run);
+      await runConfirmingStalls(
+        { spec: { ...spec, ...changes }, stopsAtCrash: true, trustsStall },
+        run,
+      );
       return run.mock.callCount();
     }
     const brief = { time: 1, recoveryTimeoutMs: spec.recoveryTimeoutMs / 2 };
-    assert.deepEqual([await runsOf({}), await runsOf(brief), await runsOf({ time: 1 })], [2, 1, 2]);
-    assert.equal(await runsOf({ ...brief, seed: 5 }), 2);
+    assert.deepEqual(
+      [await runsOf({}), await runsOf(brief, true), await runsOf({ time: 1 })],
+      [2, 1, 2],
+    );
+    assert.equal(await runsOf(brief), 2);
   });
 
   it('is not confirmed again by the repeat of an episode, whose test has changed', async () => {

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { ruleNames } from '#checkers/invariants/leads';
+import { causeSteps } from '#reports/run/lead-cause';
 import { withKnown } from '#src/batch/hunt/known/match';
-import { continuationOf } from '#src/batch/hunt/pursue-lead';
+import { pursueLead } from '#src/batch/hunt/pursue-lead';
 import { verdictFor } from '#src/batch/hunt/repro/evidence';
+import { continuationOf } from '#src/batch/hunt/server-continuation';
+import { failedWith, symptomsOf } from '#src/run/analyze/signature';
 import { symptomsIn, verdictOf } from '#src/run/analyze/verdict';
 import { leadsIn, withLeads } from '#src/run/leads';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -93,7 +96,12 @@ describe('a violated rule', () => {
 
 describe('a lead', () => {
   const invariants = resultOf(commitOldEntry, { isInferred: true });
-  const open = withLeads(verdictOf({ invariants }, []), { invariants });
+  const verdictWith = (checkers) =>
+    withLeads(verdictOf(checkers, []), Object({ history: [] }), checkers, []);
+  let open = Object();
+  before(async () => {
+    open = await verdictWith({ invariants });
+  });
 
   it('shows its step, its reading, and the lines that confirm or dismiss it', () => {
     assert.equal(open.kind, 'undecided');
@@ -103,13 +111,58 @@ describe('a lead', () => {
     );
   });
 
-  it('precedes the harm in the evidence, and does not name the failure', () => {
+  it('precedes the harm in the evidence, and does not name the failure', async () => {
     const checkers = { invariants, linearizable: { valid: false, reason: 'a write was lost' } };
-    const [failure, ...others] = symptomsIn(withLeads(verdictOf(checkers, []), checkers));
+    const [failure, ...others] = symptomsIn(await verdictWith(checkers));
     assert.deepEqual([failure.name, others], ['linearizable', []]);
     assert.match(
       failure.brief.join('\n'),
       /^likely cause \(commit-own-term\): n1 committed.*\na write was lost$/,
+    );
+  });
+
+  describe('is the cause only of a harm that shows after it:', () => {
+    const leadNs = Number(invariants.leads?.[0]?.events?.at(-1)?.timeNs);
+    const namesCause = (symptom) => /^(likely|possible) cause/.test(symptom.brief?.[0] ?? '');
+    const check = (title: string, causes: (harmNs: number) => Promise<boolean>) =>
+      it(title, async () =>
+        assert.deepEqual([await causes(leadNs - 1e6), await causes(leadNs + 1e6)], [false, true]),
+      );
+    async function isNamed(failure, checkers, run, found = []) {
+      const all = { invariants, ...checkers };
+      const verdict = await withLeads(failedWith(failure), run, all, found);
+      return namesCause(symptomsIn(verdict)[0]);
+    }
+
+    for (const [title, blame] of [
+      ['a stale read', { impossible: 1 }],
+      ['an anomaly that blames no operation', {}],
+    ] as const)
+      check(title, (time) => {
+        const read = { process: 0, f: 'read', key: 'k' };
+        const history = [
+          { ...read, index: 0, type: 'invoke', time: 0, value: null },
+          { ...read, index: 1, type: 'ok', time, value: 0 },
+        ];
+        const anomaly = { name: 'stale-read', explanation: 'stale', operations: history, ...blame };
+        const linearizable = Object({ valid: false, anomalies: [anomaly] });
+        return isNamed(symptomsOf('linearizable', linearizable)[0], { linearizable }, { history });
+      });
+
+    check('a crash', (timeNs) => {
+      const crash = { by: 'crash', name: 'crash', explanation: 'n1 exited', signature: 'crash' };
+      return isNamed(crash, {}, { history: [], logs: new Map(), watched: { crash: { timeNs } } });
+    });
+
+    check('a stall', (toNs) => {
+      const name = 'calm-majority-serves';
+      const stall = { by: 'liveness', name, explanation: 'stalled', signature: name };
+      return isNamed(stall, {}, { history: [] }, [{ rule: name, duringNs: [0, toNs] }]);
+    });
+
+    check(
+      'in the steps of a report',
+      async (ns) => causeSteps({ checkers: { invariants } }, ns / 1e6).length > 0,
     );
   });
 
@@ -155,5 +208,50 @@ describe('a forced election', () => {
       assert.deepEqual(new Set(forced.map(({ fault }) => fault.kind)), new Set([kind]));
     }
     assert.equal(continuationOf(spec, lead, ['clock'], 0), undefined);
+  });
+
+  const plain = () =>
+    buildSpec({ system: 'raft', world: 'sim', nodes: 5, time: 6, schedule: [] }, 1);
+
+  it('of servers has no final checks, and sometimes deposes several winners', () => {
+    const spec = { ...plain(), finalChecks: ['failover'] };
+    const tests = Array.from({ length: 30 }, (_, i) =>
+      continuationOf(spec, { node: 'n1', timeNs: 2e9 }, ['partition'], i),
+    );
+    assert.ok(tests.every(({ finalChecks }) => finalChecks === undefined));
+    assert.deepEqual(new Set(tests.map(({ schedule }) => schedule.length)), new Set([1, 2, 4, 6]));
+    for (const { schedule } of tests)
+      for (const [i, { on }] of schedule.slice(1).entries())
+        assert.deepEqual(on, { ...schedule[i].until, count: i + 1 });
+  });
+
+  /** Returns the continuations of a harmless lead. `leadNsIn` gives its time in a continuation. */
+  async function continued(effort, events, leadNs = 2e9, leadNsIn = () => leadNs) {
+    const outcomeWith = (timeNs) => ({
+      verdict: { kind: 'undecided' },
+      counters: { events, messages: 0 },
+      invariants: { leads: [{ events: [{ node: 'n1', timeNs }] }] },
+    });
+    const tests = [];
+    const run = async (spec) => tests.push(spec) && { spec, outcome: outcomeWith(leadNsIn(spec)) };
+    const first = { spec: plain(), outcome: outcomeWith(leadNs) };
+    await pursueLead(first, { kinds: ['partition'], effort, run });
+    return tests;
+  }
+
+  it('of servers gets as many as its budget of work allows', async () => {
+    for (const [effort, events, count] of [
+      ['full', 5000, 200],
+      ['full', 59_000, 20],
+      ['full', 999_000, 4],
+      ['brief', 5000, 1],
+    ])
+      assert.equal((await continued(effort, events)).length, count);
+  });
+
+  it('of a lead in the final phase moves to a lead that faults can follow', async () => {
+    const [first, second] = await continued('full', 999_000, 60e9, ({ time }) => 1e9 * time - 1e6);
+    assert.ok(first.schedule[0].at < 7000);
+    assert.ok(second.schedule.at(-1).at >= 1000 * first.time - 1);
   });
 });

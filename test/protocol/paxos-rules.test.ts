@@ -281,3 +281,46 @@ describe('a ballot whose lower node wins', () => {
     );
   });
 });
+
+describe('the evidence of a rule of Paxos', () => {
+  const explanationOf = ({ result }) => result().anomalies[0].explanation;
+
+  for (const [name, messages] of Object.entries({ 'one slot': perSlot, 'all slots': multi })) {
+    it(`has a promise for ${name} that arrived during a later ballot, and no earlier one`, () => {
+      const cited = [true, false].map((isLate) => {
+        const cluster = paxos(messages);
+        const request = cluster.post('n5', 'n4', 'prepare', { ballot: 3, slot: 2 });
+        request.arrive('now');
+        const fields = { ok: true, accepted: 0, votes: [] };
+        const promise = cluster.post('n4', 'n5', 'reply', fields, { request });
+        if (!isLate) promise.arrive('now');
+        const propose = cluster.prepare('n5', 4, { n3: 0 });
+        if (isLate) promise.arrive('now');
+        propose('a', ['n3']);
+        const late = /promise from n4 was for ballot 3.*n5 received from n4: promise ballot=3/s;
+        return late.test(explanationOf(cluster));
+      });
+      assert.deepEqual(cited, [true, false]);
+    });
+  }
+
+  it("has the acceptance of another ballot that a decision's quorum would need", () => {
+    const cluster = paxos();
+    cluster.propose('a', ['n2']);
+    cluster.prepare('n1', 3, { n3: 0, n4: 0 })('a', ['n3']);
+    cluster.decide('n1', 'n4', 'a');
+    assert.match(
+      explanationOf(cluster),
+      /n2 sent to n1: accepted ballot=2.*n3 sent to n1: accepted ballot=3/s,
+    );
+  });
+
+  it('shows a small number as it is, and a checksum for any other value', () => {
+    const shown = [1, '1', 9999, 10_000, 'a', [1]].map((value) => {
+      const cluster = paxos();
+      cluster.prepare('n5', 3, {})(value, ['n2']);
+      return /accept ballot=3 slot=2 value=(\S+)/.exec(explanationOf(cluster))[1][0];
+    });
+    assert.deepEqual(shown, ['1', '1', '9', '#', '#', '#']);
+  });
+});

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { risingBallotSteps } from '#reports/verdict/rising-ballots';
+import { risingBallotSteps } from '#reports/verdict/elections/rising-ballots';
 import { eventLine } from '#src/adapter/stepped/events';
 import { readBallots } from '#src/run/states/ballots';
 import { EventList } from '#src/system-kind/events/event-list';

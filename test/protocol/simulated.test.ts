@@ -73,7 +73,7 @@ describe('protocol events in simulation', function () {
       assert.equal(Object(verdict).signature, 'invariant: I26 promise-respected');
       assert.match(
         Object(verdict).explanation,
-        /n3 logged: voted.*kill \(n3\).*n3 started.*n3 logged: voted.*went on to send/s,
+        /n3 logged: voted.*n3\)? is killed.*n3 started.*n3 logged: voted.*went on to send/s,
       );
       assert.equal(run.ended, 'aborted');
     });

@@ -170,6 +170,14 @@ describe('reports: headline', () => {
     assert.equal(textOf({ mine: { valid: false } }), 'Violation: the mine check failed');
   });
 
+  it('says of a system that only elects that it had no leader', () => {
+    const { results } = syntheticRun({ verdict: 'not-recovered', seconds: 4 });
+    const failure = { by: 'liveness', name: 'majority-serves', explanation: '' } as const;
+    const of = (workload) => headlineText(verdictOf({ ...results, failure, workload }));
+    assert.match(of('election'), /had no working leader during an outage/);
+    assert.match(of('register'), /stopped serving requests during an outage/);
+  });
+
   it('is the same in the terminal, summary.md, JUnit and the HTML report', () => {
     for (const verdict of ['valid', 'violation', 'unknown', 'not-recovered']) {
       const run = syntheticRun({ verdict, seconds: 4 });

@@ -181,21 +181,4 @@ describe('the summary of a failure that was printed when it was found', () => {
       '  at raft.ts:9',
     ]);
   });
-
-  it('keeps the violating step of a failure that was stored without evidence, however many faults precede it', () => {
-    const faults = [1, 2, 3, 4, 5, 6].map((n) => `   0.${n}00 s    kill (n${n})`);
-    const proof = ['   0.050 s  n1 voted for n2', '   0.900 s  n1 voted for n3'];
-    const explanation = ['n1 voted twice.', proof[0], ...faults, proof[1]].join('\n');
-    const lines = foundLines({
-      seed: 1,
-      by: 'invariant',
-      invariant: 'one-vote',
-      repro: 'r',
-      explanation,
-    });
-    assert.deepEqual(
-      lines.slice(2).map((line) => line.slice(2)),
-      [proof[0], ...faults.slice(3), proof[1]],
-    );
-  });
 });

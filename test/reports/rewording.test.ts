@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { anomalyOf } from '#checkers/invariants/explain';
 import { attemptsOf } from '#packages/core/metrics/attempts';
 import { foundLines } from '#reports/hunt/failure-lines';
-import { storedChange } from '#reports/run/former-texts';
 import { eventsInHistory } from '#reports/run/history-events';
 import { outagesIn } from '#reports/state/outages';
 import { unsyncedAt } from '#reports/state/unsynced';
@@ -12,6 +11,7 @@ import { contradictionIn, operationOf } from '#reports/verdict/evidence';
 import { sceneOf } from '#reports/verdict/scene';
 import { stepsOf } from '#reports/verdict/steps';
 import { failureOf } from '#src/batch/hunt/repro/save-failure';
+import { migratedEvent } from '#src/run/folder/migrate/events';
 
 /** Lines of `events.jsonl` as 0.10.0 wrote them, and the changes that they describe. */
 const stored = [
@@ -40,7 +40,7 @@ const logged = stored.slice(0, -2).map(([kind, text], i) => ({
   node: 'n1',
   kind,
   text,
-  change: storedChange({ kind, text }),
+  change: migratedEvent({ kind, text }).change,
 }));
 
 const remark = (ms, f, node, more) => ({ time: ms * 1e6, type: 'info', f, node, ...more });
@@ -141,10 +141,13 @@ describe('the selection of evidence', () => {
 
   it('reads the texts of a stored event only if it has no field', () => {
     assert.deepEqual(
-      stored.map(([kind, text]) => storedChange({ kind, text })),
+      stored.map(([kind, text]) => migratedEvent({ kind, text }).change),
       stored.map(([, , change]) => change),
     );
     const change = { kind: 'pause' };
-    assert.equal(storedChange({ kind: 'process', text: 'started to wait', change }), change);
+    assert.equal(
+      migratedEvent({ kind: 'process', text: 'started to wait', change }).change,
+      change,
+    );
   });
 });

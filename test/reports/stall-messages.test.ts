@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { quotedMessages } from '#reports/source/exchange';
 import { Heartbeats } from '#reports/trace/heartbeats';
+import { missingVoteSteps } from '#reports/verdict/elections/missing-votes';
 import { lostMessageStep, stallMessageSteps } from '#reports/verdict/stall-messages';
 
 /** One message every 100 ms. */
@@ -149,5 +150,36 @@ describe('the messages of a stall', () => {
     const labels = ['Append', 'Append', 'InstallSnapshot', 'InstallSnapshot'];
     const folded = labels.filter((label) => heartbeats.isHeartbeat('a', 'b', { label }));
     assert.deepEqual(folded, ['Append']);
+  });
+});
+
+describe('the votes in a stall', () => {
+  const round = (request: string, ...responses: [node: string, text: string][]) => [
+    ...['b', 'c', 'd', 'e'].flatMap((to) => sends('a', to, request, 1000)),
+    ...responses.flatMap(([node, text]) => sends(node, 'a', text, 1002)),
+  ];
+  const votes = (events, leaderships = []) => {
+    const list = events.toSorted((a, b) => a.timeMs - b.timeMs);
+    const stall = { fromMs: 1000, toMs: 2000 };
+    return missingVoteSteps(stall, { list, hasEveryMessage: true }, leaderships)[0]?.text;
+  };
+
+  it('say who granted, refused and did not respond', () => {
+    const raft = round('RequestVote', ['b', 'Vote granted=true'], ['c', 'Vote granted=false']);
+    assert.match(
+      votes(raft),
+      /^The best of 10 election rounds: a asked .* b granted it; c refused; d and e did not respond/,
+    );
+    assert.match(votes(round('Prepare', ['c', 'Promise'])), /c granted it; b, d and e did not/);
+  });
+
+  it('show a quorum that the candidate did not count', () => {
+    const all = ['b', 'c', 'd', 'e'].map((node) => [node, 'RequestVoteResponse granted=true']);
+    assert.match(votes(round('RequestVoteRequest', ...all)), /and b, c, d and e granted it\./);
+  });
+
+  it('are omitted if a node led, or the elections have ended', () => {
+    assert.equal(votes(round('RequestVote'), [{ endMs: 1900 }]), undefined);
+    assert.equal(votes(round('RequestVote').filter(({ timeMs }) => timeMs < 1400)), undefined);
   });
 });

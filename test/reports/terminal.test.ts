@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { porcupineInProcess } from '#checkers/porcupine-ts/test/support/command';
+import { porcupineInProcess } from '#packages/porcupine-ts/test/support/command';
 import { plainJson, plainLines } from '#reports/kit/text';
 import { dissentInProcess } from '#test/support/command';
 

@@ -88,3 +88,31 @@ describe("the threads in a hunt's summary", () => {
     );
   });
 });
+
+describe('the threads of a library with its own sockets', () => {
+  const frame = (name, place, origin = 'application') => ({ name, place, origin });
+  const thread = (call, ...frames) => ({
+    kind: 'thread',
+    frames: [frame(call, 'libc.so+0x1', 'runtime'), ...frames],
+  });
+  const languages = [
+    ['dissent_server.rs', 'rs', 'recv'],
+    ['dissent_server.go', 'go', 'net.(*conn).Read'],
+    ['dissent_server.py', 'py', 'socket.connect'],
+  ];
+  for (const [glue, suffix, call] of languages) {
+    it(`are the one that waits for a peer, not the idle ones of ${glue}`, () => {
+      const groups = groupStacks([
+        thread('accept', frame('serve', `${glue}:40`), frame('main', `main.${suffix}:9`)),
+        ...[1, 2, 3].map(() => thread('recv', frame('client', `${glue}:70`))),
+        thread('nanosleep', frame('tick', `raft.${suffix}:12`)),
+        thread(call, frame('listen', `raft.${suffix}:88`)),
+      ]);
+      const nodes = ['n1', 'n2'].map((node) => ({ node, groups, notes: [] }));
+      assert.deepEqual(
+        threadSteps({ timeMs: 0, phase: 'recovery', nodes }).map(({ text }) => text),
+        [`n1 (1 thread) and n2 (1 thread) calling ${call} at listen (raft.${suffix}:88)`],
+      );
+    });
+  }
+});

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { excuse, excused } from '#packages/core/excuse';
 import { observed } from '#packages/core/observation';
-import { parametersOf, rangesOf } from '#reports/kit/fault-name';
+import { parametersOf, rangesOf, recoveryOf } from '#reports/kit/fault-name';
 import { firingInWords } from '#reports/kit/fault-sentence';
 import { latencyTable } from '#reports/kit/latency-table';
 import { statusLine } from '#reports/kit/status-line';
@@ -312,7 +312,7 @@ describe('reports: markdown', () => {
     assert.match(text, /^# ❌ Not linearizable: stale read of k.*\n\n\*\*raft-register\*\*\n/);
     assert.match(text, /### stale-read \(found by linearizable\)/);
     assert.match(text, /\*\*read k\d → \d+\*\* \(illegal\)/);
-    assert.match(text, /\| kill \| leader → n2 \|/);
+    assert.match(text, /\| the leader \(n2\) is killed \|/);
     assert.match(text, /npx dissent test raft/);
   });
 
@@ -388,5 +388,15 @@ describe('reports: status line', () => {
     none.phase('x');
     none.progress(progress);
     none.end();
+  });
+});
+
+describe('a fault from which no recovery was measured', () => {
+  it('has "never" only if the run had operations and went on to its end', () => {
+    const wordOf = (ok: number, by?: string) =>
+      recoveryOf({ recoveryMs: null }, { counts: { ok, fail: 0, info: 0 }, failure: by && { by } });
+    assert.deepEqual([wordOf(5), wordOf(5, 'liveness')], ['never', 'never']);
+    for (const word of [wordOf(0, 'invariant'), wordOf(0, 'crash'), wordOf(5, 'invariant')])
+      assert.equal(word, 'not observed');
   });
 });

@@ -91,6 +91,22 @@ describe('claims', () => {
     assert.deepEqual([gapsOf(), gapsOf(skip), gapsOf(skip, { kind: 'installed' })], [1, 1, 0]);
   });
 
+  it('list a drift that missed on real processes, although a jump took effect', () => {
+    const fired = (mode, { observation }) => {
+      const parameters = { kind: 'clock', mode };
+      return { kind: 'clock', parameters, outcome: { kind: 'installed' }, observation };
+    };
+    const claimsOf = (...windows) =>
+      faultClaims({ schedule: [{ fault: { kind: 'clock' } }], world: 'real' }, windows);
+    const untested = (claims) => claims.filter(isMissed).map(({ name }) => name);
+    for (const mode of ['jump', 'strobe'])
+      assert.deepEqual(untested(claimsOf(fired(mode, seen), fired('drift', elsewhere))), [
+        'clock drift',
+      ]);
+    assert.deepEqual(untested(claimsOf(fired('drift', elsewhere), fired('drift', seen))), []);
+    assert.equal(gapsOfRun(claimsOf(fired('drift', elsewhere))).length, 1);
+  });
+
   it("need no observation from a user's checker, but respect one", () => {
     const exitCodeWith = (observation) => {
       const own = { valid: true, observation };

@@ -117,10 +117,8 @@ describe('the signature of a crash in Node', () => {
       const exit = { index: 0, time: 0, type: 'info', process: 'nemesis', f: 'node-exit' };
       const history = [{ ...exit, node: 'n1', error: 'Error: no log' }];
       const logs = logsInMemory(new Map([['n1', log]]));
-      const [{ signature, formerSignature }] = await crashesIn({ history, logs }, { checkers: {} });
+      const [{ signature }] = await crashesIn({ history, logs }, { checkers: {} });
       assert.equal(signature, `crash: Error: no log${place ? ` (${place})` : ''}`);
-      // Known failures that were saved with the simulator's frame still match.
-      if (frames[0] === source) assert.match(formerSignature, /system-error/);
     });
   }
 });

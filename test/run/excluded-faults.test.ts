@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { whyImpossible } from '#src/batch/failover/ways';
 import { toleratedKinds } from '#src/batch/hunt/generate/declared';
 import { programStrategy } from '#src/batch/hunt/generate/program';
+import { whyImpossible } from '#src/batch/scorecard/impossible';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { exclusionAdvice } from '#src/run/storage/exclusion-advice';
-import { addSystem, systems } from '#src/systems/index';
+import { addSystem } from '#src/systems/index';
 import { dissentInProcess } from '#test/support/command';
 
 const add = (name, fields = {}) =>
@@ -62,9 +62,9 @@ describe('an excluded fault', () => {
   }
 
   it('is a failure mode that a failover omits by name', () => {
-    const [memory, spec] = [systems.get('memory'), { world: 'sim', systemOptions: {} }];
-    assert.match(whyImpossible('kill', memory, spec), refusal);
-    assert.equal(whyImpossible('pause', memory, spec), undefined);
+    const spec = { system: 'memory', world: 'sim', systemOptions: {} };
+    assert.match(whyImpossible('kill', spec), refusal);
+    assert.equal(whyImpossible('pause', spec), undefined);
   });
 
   it('of a shipped system can be named, because its adapter cannot be edited', () => {

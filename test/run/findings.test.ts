@@ -107,7 +107,7 @@ describe('findings', () => {
     const healing = (error: string): Line => ({
       ...phase(15, 'x'),
       f: 'heal-partition',
-      value: { index: 0 },
+      value: { index: 0, isHarnessFailure: error.startsWith('Toxiproxy') },
       error,
     });
     const about = (error: string) =>
@@ -165,19 +165,25 @@ describe('findings', () => {
     assert.deepEqual(kinds([...complete, exit], fault({ kind: 'installed' })), [
       ['node-exit', false],
     ]);
-    const crash = { ...exit, error: 'it ended by SIGSEGV; last words' };
+    const crash = {
+      ...exit,
+      error: 'it ended by SIGSEGV; last words',
+      value: { signal: 'SIGSEGV' },
+    };
     assert.deepEqual(kinds([...complete, crash], fault({ kind: 'installed' })), [
       ['node-exit', false],
     ]);
   });
 
+  const killed = { error: 'it ended by SIGKILL; ready', value: { signal: 'SIGKILL' } };
+
   it('are inconclusive if a node was killed externally or ran out of disk', () => {
     const exit: Line = { time: 5, type: 'info', process: 'nemesis', f: 'node-exit', node: 'n1' };
-    for (const error of [
-      'it ended by SIGKILL; ready',
-      'it ended with exit code 70; FATAL cannot write: ENOSPC: no space left on device',
+    for (const cause of [
+      killed,
+      { error: 'it ended with exit code 70; FATAL cannot write: ENOSPC: no space left on device' },
     ]) {
-      assert.deepEqual(kinds([...complete, { ...exit, error }], fault({ kind: 'installed' })), [
+      assert.deepEqual(kinds([...complete, { ...exit, ...cause }], fault({ kind: 'installed' })), [
         ['node-exit', 'unknown'],
       ]);
     }
@@ -190,22 +196,24 @@ describe('findings', () => {
       value: { rule: 'healed-cluster-serves', fromNs: 40 },
       error: 'there was no response to write at n2',
     };
-    const findingsWith = (f: string, time: number, error: string) => {
-      const exit: Line = { time, type: 'info', process: 'nemesis', f, node: 'n2', error };
+    const findingsWith = (f: string, time: number, cause: object) => {
+      const exit: Line = { time, type: 'info', process: 'nemesis', f, node: 'n2', ...cause };
       const lines = [...complete, stall, exit].toSorted((a, b) => a.time - b.time);
       return kinds(lines, fault({ kind: 'installed' }));
     };
-    const killed = 'it ended by SIGKILL; ready';
     const [stalled, excused] = [
       ['not-recovered', false],
       ['not-recovered', 'unknown'],
     ];
     assert.deepEqual(findingsWith('node-exit', 50, killed), [['node-exit', 'unknown'], excused]);
-    assert.deepEqual(findingsWith('node-lost', 50, 'its log is damaged'), [excused]);
+    assert.deepEqual(findingsWith('node-lost', 50, { error: 'its log is damaged' }), [excused]);
     // Not excused: an exit before the liveness check, an exit after the stall, and a crash.
     assert.deepEqual(findingsWith('node-exit', 15, killed), [['node-exit', 'unknown'], stalled]);
     assert.deepEqual(findingsWith('node-exit', 95, killed), [['node-exit', 'unknown'], stalled]);
-    assert.deepEqual(findingsWith('node-exit', 50, 'panic'), [['node-exit', false], stalled]);
+    assert.deepEqual(findingsWith('node-exit', 50, { error: 'panic' }), [
+      ['node-exit', false],
+      stalled,
+    ]);
   });
 
   it('do not require service after an external kill', () => {
@@ -215,7 +223,7 @@ describe('findings', () => {
       process: 'nemesis',
       f: 'node-exit',
       node: 'n2',
-      error: 'it ended by SIGKILL; ready',
+      ...killed,
     };
     const unserved = complete.filter((line) => line.type !== 'ok');
     assert.deepEqual(kinds([...unserved, exit], fault({ kind: 'installed' })), [

@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
@@ -22,6 +30,16 @@ describe('run folder', () => {
       assert.throws(() => buildSpec({ system: 'raft', name }, 1), BadInput, name);
     }
     assert.equal(buildSpec({ system: 'raft', name: 'latest-1.5_b' }, 1).name, 'latest-1.5_b');
+  });
+
+  it('has Git ignore a store that it creates, and no other folder', () => {
+    mkdirSync(join(store, 'old/store'), { recursive: true });
+    mkdirSync(join(store, 'new'));
+    for (const out of ['new/store/hunt', 'old/store', 'results'])
+      createRunFolder(join(store, out), 'raft', new Date());
+    assert.equal(readFileSync(join(store, 'new/store/.gitignore'), 'utf8'), '*\n');
+    for (const other of ['old/store', 'results', 'new'])
+      assert.ok(!existsSync(join(store, other, '.gitignore')), other);
   });
 
   it('reports a failure to create it', () => {

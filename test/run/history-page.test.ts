@@ -50,16 +50,23 @@ describe('the HTML view of a history', () => {
   it('shows faults as intervals, and other nemesis events as instants', () => {
     assert.deepEqual(annotationsOf(stale), [
       { row: 'nemesis', text: 'phase "main"', start: 0 },
-      { row: 'faults', text: 'kill leader (n1)', start: 4, end: 7 },
+      { row: 'faults', text: 'the leader (n1) is killed', start: 4, end: 7 },
     ]);
   });
 
   it('shows an unhealed fault as open-ended, and a skipped one as an instant', () => {
     const skipped = { index: 1, target: 'n2', outcome: { kind: 'skipped', reason: 'down' } };
-    const history = [nemesis(0, 'info', 'pause', { index: 0, target: 'n3' })];
+    const paused = { index: 0, target: 'n3', outcome: { kind: 'installed' } };
+    const history = [nemesis(0, 'info', 'pause', paused)];
     assert.deepEqual(annotationsOf([...history, nemesis(1, 'info', 'kill', skipped)]), [
-      { row: 'faults', text: 'pause n3', start: 0, end: Number.POSITIVE_INFINITY },
-      { row: 'faults', text: 'kill n2: "skipped"', start: 1 },
+      { row: 'faults', text: 'n3 is paused', start: 0, end: Number.POSITIVE_INFINITY },
+      { row: 'faults', text: 'skipped: n2 is killed', start: 1 },
+    ]);
+  });
+
+  it("takes no other tool's event for a failed fault", () => {
+    assert.deepEqual(annotationsOf([nemesis(0, 'info', 'truncate', { index: 7 })]), [
+      { row: 'nemesis', text: 'truncate {"index":7}', start: 0 },
     ]);
   });
 
@@ -69,7 +76,7 @@ describe('the HTML view of a history', () => {
     assert.equal(valid, false);
     const page = readFileSync(out, 'utf8');
     assert.match(page, /^<!doctype html>/);
-    for (const words of ['history.jsonl', 'read → 7', 'kill leader (n1)']) {
+    for (const words of ['history.jsonl', 'read → 7', 'the leader (n1) is killed']) {
       assert.ok(page.includes(words), words);
     }
     assert.ok(!page.includes('no key'));

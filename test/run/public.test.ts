@@ -48,13 +48,13 @@ describe('public results', () => {
     const test = { ...small, system: 'raft' };
     await hunt(Object({ ...test, world: 'real', runs: 1, workers: 1, out: store }));
     assert.match(stderr, /hunt of raft: 1 test .*\n {2}not tested/s);
-    await assert.rejects(huntReal(Object({ system: 'raft', guided: true })), /needs a limit/);
+    await assert.rejects(huntReal(Object({ system: 'raft', coverage: true })), /needs a limit/);
     await judge(buildSpec(Object({ ...test, faults: ['kill'] }), 1), Object({ seed: 2 }));
     assert.deepEqual(
       [...stderr.matchAll(/(\w+)\(\) ignores the option (\w+)/g)].map(
         ([, f, name]) => `${f} ${name}`,
       ),
-      ['hunt world', 'huntReal guided', 'buildSpec faults', 'judge seed'],
+      ['hunt world', 'huntReal coverage', 'buildSpec faults', 'judge seed'],
     );
   });
 

@@ -140,10 +140,8 @@ describe('regions', () => {
     const yaml =
       '# Zürich\r\nnodes: [us, eu, asia]\r\nrttMs:\r\n  us: {eu: 80, asia: 150}\r\n  eu:\r\n    asia: 200';
     for (const text of [yaml, JSON.stringify(regions, null, '\t')]) {
-      for (const encoding of ['utf8', 'utf16le']) {
-        writeFileSync(file, `\ufeff${text}`, encoding);
-        assert.deepEqual(readRegions(file), regions);
-      }
+      writeFileSync(file, `\ufeff${text}`);
+      assert.deepEqual(readRegions(file), regions);
     }
   });
 

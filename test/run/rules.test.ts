@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { findings } from '#src/run/analyze/findings';
+import { migratedProbe } from '#src/run/folder/migrate/probes';
 import { evidenceIn, rules } from '#src/run/rules/all';
 import { probeSchema } from '#src/run/rules/probes';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -87,7 +88,8 @@ const alternation = (last) => [
 const unread = { kind: 'unread', node: 'n2', count: 1, key: 'k', error: 'no' };
 const readBack = { kind: 'read-back', node: 'n1', written: [7, 8, 9], lastRead: 'null', ...time };
 const commits = { kind: 'commits', indices: { n1: 5, n2: 5, n3: 5 }, owing: [], ...time };
-const idle = (before, after) => ({ kind: 'idle', before, after, ...time });
+const idle = (before, after, counts = {}) =>
+  migratedProbe({ kind: 'idle', before, after, ...counts, ...time });
 const lost = nodes.slice(1).map((node) => remark(2, 'node-lost', { node, error: 'corrupt' }));
 const stall = (rule) => remark(25, 'stall', { value: { rule, fromNs: 0 }, error: 'stuck' });
 const inspected = (rule) => [
@@ -312,7 +314,7 @@ const table = [
     'by slow changes of the leader, but not by renewals',
     ...[1, 0].map((renewals) => ({
       spec: { world: 'sim', system: 'kv' },
-      ...probed(...[0, 1].map(() => ({ ...idle('n1', 'n2'), elections: 1, renewals }))),
+      ...probed(...[0, 1].map(() => idle('n1', 'n2', { elections: 1, renewals }))),
     })),
   ],
   [
@@ -434,8 +436,9 @@ describe('the rules', () => {
 });
 
 describe('the advice to declare `tolerates`', () => {
-  const reasonWith = (tolerance, system = 'kv', absent = ['n1']) => {
+  const reasonWith = (tolerance, system = 'kv', absent = ['n1'], history = {}) => {
     const run = runOf({
+      ...history,
       declared: { tolerance },
       probes: [{ ...down('n1'), down: absent }, request('outage', 'failed')],
     });
@@ -453,6 +456,25 @@ describe('the advice to declare `tolerates`', () => {
       reasonWith({ value: 2, isDeclared: true }, 'kv', ['n1', 'n3']),
       /tolerates/,
     );
+  });
+
+  it('is not given to a system that does not serve with all of its nodes either', () => {
+    const timingOut = () => ({ type: 'info', error: 'timeout' });
+    const histories = [
+      { main: round(1, 'write', failing), final: round(22, 'read', failing) },
+      { main: round(1, 'write', timingOut), final: round(22, 'read', failing) },
+      { main: [], final: round(22, 'read', failing) },
+    ];
+    const byDefault = { value: 'minority', isDeclared: false };
+    for (const history of histories) {
+      for (const absent of [['n1'], ['n1', 'n3']]) {
+        const reason = reasonWith(byDefault, 'kv', absent, history);
+        assert.match(reason, /no request succeeded before or after that either/);
+        assert.doesNotMatch(reason, /tolerates/);
+      }
+    }
+    const healed = { main: round(1, 'write', failing) };
+    assert.match(reasonWith(byDefault, 'kv', ['n1', 'n3'], healed), /`tolerates: 1`/);
   });
 
   it('is not given to a system that holds elections, which is told of the inference', async () => {

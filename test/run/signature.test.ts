@@ -64,20 +64,18 @@ describe('the signatures of a run', () => {
     ]);
   });
 
-  it('keeps the signature that an exit had before its report was recognized', async () => {
+  it('name the uncaught exception behind an abort', async () => {
     const log =
       "terminate called after throwing an instance of 'std::logic_error'\n  what():  gap\n";
     const history = [exit(1, 'n1', log, 'by SIGABRT')];
-    const { run, verdict, signatures } = await checked({ n1: log }, { history });
+    const { signatures } = await checked({ n1: log }, { history });
     assert.deepEqual(signatures, ['crash: std::logic_error: gap']);
-    const signature =
-      "crash: SIGABRT: terminate called after throwing an instance of 'std::logic_error'";
-    const muted = await withKnown(verdict, run, [{ source: 'old', signature, conditions: [] }]);
-    assert.equal(muted.symptoms[0].known, 'old');
   });
 
-  it('are the same on a machine that is too slow to find the operation to blame', async () => {
+  /** Checks two stale reads, after some correct ones, while `performance.now` is `nowMs`. */
+  async function checkedAt(nowMs, correctReads = 0) {
     const history = [
+      ...Array(correctReads).fill(['read', null]),
       ['write', 1],
       ['read', null],
       ['read', null],
@@ -85,16 +83,31 @@ describe('the signatures of a run', () => {
       .flatMap(([f, value]) => ['invoke', 'ok'].map((type) => ({ type, f, value, process: 0 })))
       .map((one, index) => ({ ...one, index, time: index }));
     const check = () => linearizable({ model: 'register' }).check({ history, timeLimitMs: 1e9 });
-    const fast = await check();
+    const clock = mock.method(performance, 'now', nowMs);
+    return Promise.try(check).finally(() => clock.mock.restore());
+  }
+
+  it('are the same on a machine that is too slow to find the operation to blame', async () => {
     let nowMs = 0;
-    const clock = mock.method(performance, 'now', () => (nowMs += 150));
-    const slow = await Promise.try(check).finally(() => clock.mock.restore());
+    const [fast, slow] = [await checkedAt(() => 0), await checkedAt(() => (nowMs += 1500))];
     assert.notEqual(slow.anomalies[0].impossible, fast.anomalies[0].impossible);
     for (const result of [fast, slow]) {
       const signatures = await signaturesOf({}, { others: { linearizable: result } });
       assert.deepEqual(signatures, ['checker linearizable: stale-read']);
     }
   });
+
+  for (const reads of [0, 30, 100]) {
+    it(`come with one explanation after ${reads} reads, wherever the process pauses`, async () => {
+      let total = 0;
+      const { anomalies } = await checkedAt(() => 0 * total++, reads);
+      for (let at = 0; at < total; at += Math.ceil(total / 40)) {
+        let readings = 0;
+        const paused = await checkedAt(() => (readings++ < at ? 0 : 400), reads);
+        assert.deepEqual(paused.anomalies, anomalies, `a pause before reading ${at} of the clock`);
+      }
+    });
+  }
 
   it('keep the doubt of withheld evidence, which muting an anomaly must not hide', async () => {
     const others = { linearizable: { valid: false, reason: 'a stale read' } };
@@ -162,42 +175,42 @@ describe('the signatures of a run', () => {
       .map(([name, at], i) => `   ${i + 1}: ${name}\n${at ? `             at ${at}:5\n` : ''}`)
       .join('');
   const own = ['kv::Log::cut', './crates/raft/src/log.rs:94'];
-  for (const [title, log, signature, former] of [
+  for (const [title, log, signature] of [
     [
       'the standard library',
       backtrace(std, ['core::slice::range', std], own),
       'no entry (crates/raft/src/log.rs:94)',
-      'no entry (index.rs:1016)',
     ],
     [
       'a dependency',
       backtrace(crate, ['bytes::advance', crate], own),
       'no entry (crates/raft/src/log.rs:94, in buf.rs:7)',
-      'no entry (buf.rs:7)',
     ],
     [
       'a release build',
       backtrace(std, ['<usize as core::Index>::get'], ['<kv::Log as raft::Store>::cut']),
       'no entry (kv::Log::cut, in index.rs:1016)',
-      'no entry (index.rs:1016)',
+    ],
+    [
+      'a release build with v0 symbols',
+      backtrace(std, ['<[u8]>::split_at'], ['<kv::Log>::cut::<u8>::{closure#0}']),
+      'no entry (kv::Log::cut, in index.rs:1016)',
     ],
     [
       'Go',
       'panic: no\n\nstrings.Repeat()\n\t/go/src/strings/s.go:1\nkv/raft.cut()\n\t/kv/raft/log.go:2\nmain.main()\n\t/kv/main.go:3\n',
       'panic: no at raft.cut (log.go:2)',
-      'panic: no at main.main (main.go:3)',
     ],
     [
       'Python',
       'Traceback (most recent call last):\n  File "/kv/a.py", line 2\n  File "/usr/lib/python3.11/queue.py", line 9\nAssertionError\n',
       'AssertionError (a.py:2)',
-      'AssertionError (queue.py:9)',
     ],
   ]) {
-    it(`name the application's frame of a panic in ${title}, and match older files`, async () => {
+    it(`name the application's frame of a panic in ${title}`, async () => {
       const { verdict, signatures, run } = await checked({ n1: log });
       assert.deepEqual(signatures, [`crash: ${signature}`]);
-      const stored = { by: 'crash', name: '', signature: `crash: ${former}` };
+      const stored = { by: 'crash', name: '', signature: `crash: ${signature}` };
       assert.ok(isSameFailure(verdict, stored));
       const muted = await withKnown(verdict, run, [{ ...stored, source: 'file', conditions: [] }]);
       assert.equal(muted.symptoms[0].known, 'file');
@@ -250,11 +263,9 @@ describe('the signatures of a run', () => {
     assert.ok(!isSameFailure(await verdict(8, 'other'), await verdict(4, 'one')));
   });
 
-  it('let a replay recognize a panic that 0.4.0 recorded without its error kind', async () => {
+  it('let a replay tell panics apart by their error kinds', async () => {
     const verdict = async (kind) =>
       (await checked({ n1: rust(4, `Os { kind: ${kind} }`) })).verdict;
-    const recorded = { by: 'crash', name: '', signature: 'crash: Os {...} (src/node.rs:4)' };
-    assert.ok(isSameFailure(await verdict('NotFound'), recorded));
     assert.ok(!isSameFailure(await verdict('NotFound'), await verdict('StorageFull')));
   });
 

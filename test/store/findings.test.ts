@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
+import { stateWord } from '#reports/bugs/text';
 import { storeSentence, storeWord } from '#reports/store/text';
-import { failureOf } from '#src/store/failure-of';
-import { findingsOf, fingerprintOf } from '#src/store/findings';
-import type { Failure, Indexed, Tested } from '#src/store/indexed';
+import type { Sighting, Tested } from '#src/batch/bugs/sighting';
+import { failureOf } from '#src/run/folder/migrate/failure';
+import type { Indexed } from '#src/store/indexed';
 import { nightOf } from '#src/store/nights';
 import { storePageOf } from '#src/store/store-page';
 
-const broken: Failure = { by: 'checker', name: 'linearizable', explanation: 'key 7 is not' };
+const broken: Sighting = { by: 'checker', name: 'linearizable', explanation: 'key 7 is not' };
 
 describe('findings of a store', () => {
   /** An entry that started at noon on the given day of December. */
@@ -28,38 +29,35 @@ describe('findings of a store', () => {
     };
   };
   const failed = { failures: [broken] };
-  const statesOf = (...entries: readonly Indexed[]): readonly string[] => {
-    const newestFirst = entries.toSorted((a, b) => b.startedMs - a.startedMs);
-    const { findings } = storePageOf(
-      { entries: newestFirst, odd: [] },
+  /** The oldest entry comes first. */
+  const bugsOf = (...entries: readonly Indexed[]) =>
+    storePageOf(
+      { entries: entries.toReversed(), odd: [] },
       { store: 'store', base: '', isServed: false },
-    );
-    return findings.map(({ state }) => state);
-  };
+    ).bugs;
+  const statesOf = (...entries: readonly Indexed[]) => bugsOf(...entries).map(stateWord);
 
-  it('are fingerprinted by system and rule, ignoring the explanation', () => {
-    const other = { ...broken, explanation: 'key 9 is not' };
-    assert.equal(fingerprintOf('raft', broken), fingerprintOf('raft', other));
-    assert.match(fingerprintOf('raft', broken), /^[0-9a-f]{8}$/);
-    assert.notEqual(fingerprintOf('raft', broken), fingerprintOf('raft:preVote=false', broken));
-    assert.notEqual(
-      fingerprintOf('raft', broken),
-      fingerprintOf('raft', { ...broken, name: 'set' }),
-    );
+  it('are identified by system and rule, ignoring the explanation', () => {
+    const idOf = (fields, system = 'raft') =>
+      bugsOf(entry(1, { system, failures: [{ ...broken, ...fields }] }))[0].id;
+    assert.equal(idOf({}), idOf({ explanation: 'key 9 is not' }));
+    assert.match(idOf({}), /^[0-9a-f]{8}$/);
+    assert.notEqual(idOf({}), idOf({}, 'raft:preVote=false'));
+    assert.notEqual(idOf({}), idOf({ name: 'set' }));
   });
 
   it('are separated by signature, and the first signature continues an older finding', () => {
     const signed = (signature) => ({ failures: [{ ...broken, signature }] });
-    const entries = [entry(2, signed('other')), entry(2, signed('first')), entry(1, failed)];
-    const [other, first] = findingsOf(entries, nightOf(entries[0].startedMs));
-    assert.deepEqual([other.state, first.state, first.times], ['new', 'known', 2]);
-    assert.equal(first.fingerprint, fingerprintOf('raft', broken));
+    const entries = [entry(1, failed), entry(2, signed('first')), entry(2, signed('other'))];
+    const [other, first] = bugsOf(...entries);
+    assert.deepEqual([stateWord(other), stateWord(first), first.tests], ['new', 'open', 2]);
+    assert.equal(first.id, bugsOf(entries[0])[0].id);
   });
 
-  it('are "new" on the first night, "known" afterwards and "back" after a regression', () => {
+  it('are "new" on the first night, "open" afterwards and "returned" after a regression', () => {
     assert.deepEqual(statesOf(entry(1, {}), entry(2, failed)), ['new']);
-    assert.deepEqual(statesOf(entry(1, failed), entry(2, failed)), ['known']);
-    assert.deepEqual(statesOf(entry(1, failed), entry(2, {}), entry(3, failed)), ['back']);
+    assert.deepEqual(statesOf(entry(1, failed), entry(2, failed)), ['open']);
+    assert.deepEqual(statesOf(entry(1, failed), entry(2, {}), entry(3, failed)), ['returned']);
   });
 
   it('are "gone" only once the failing test has passed as many runs as it originally had', () => {
@@ -104,8 +102,8 @@ describe('findings of a store', () => {
       { ...failed, system: 'raft (random options)' },
       { kind: 'repro', path: repro },
     );
-    const [only, ...others] = findingsOf([own, entry(1, hunted, { kind: 'hunt' })], '2026-12-01');
-    assert.deepEqual([only?.system, only?.times, others.length], ['raft', 1, 0]);
+    const [only, ...others] = bugsOf(entry(1, hunted, { kind: 'hunt' }), own);
+    assert.deepEqual([only?.system, only?.tests, others.length], ['raft', 1, 0]);
   });
 
   it('are derived from the results of older versions', async () => {

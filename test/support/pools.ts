@@ -21,7 +21,7 @@ const all = [
   'test/integration/package/*.test.ts',
   'test/integration/{compatibility,examples,systems}',
   'test/integration/{faults,sim-*}',
-  'checkers/porcupine-ts/test/integration',
+  'packages/porcupine-ts/test/integration',
   'test/integration',
 ];
 /** A third of the normal weight. With less, browsers and simulated programs would time out. */

@@ -17,4 +17,4 @@ const flags = [
 ];
 
 // Another V8 may reject one of them.
-exports.v8Flags = process.version.startsWith('v24.') ? flags : [];
+exports.v8Flags = process.version.startsWith('v26.') ? flags : [];

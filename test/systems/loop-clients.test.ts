@@ -10,7 +10,7 @@ const clientsOf = (read, parts = {}) =>
     open: (node) => ({ read: () => read(node) }),
     servers: () => ['n1'],
     isUp: () => true,
-    isCalm: () => false,
+    isFaultFree: () => false,
     ...parts,
   });
 

@@ -229,6 +229,37 @@ describe('the source lines of a failure', () => {
     );
   });
 
+  it('prefer a library to the short file around it', () => {
+    const at = (...places) =>
+      places.map((place) => ({ file: place.split(':')[0], line: Number(place.split(':')[1]) }));
+    const linesOf = (libraryBlocks: number) => {
+      const records = [
+        { stack: at('main.go:5', 'main.go:9'), changes: { lastVote: '7' } },
+        { stack: at('paxos.go:20', 'main.go:9'), changes: { promised: '3' } },
+        {
+          stack: at('main.go:2', 'main.go:3', 'paxos.go:30', 'paxos.go:21', 'main.go:9'),
+          effect: { type: 'send', to: 'n2', text: 'sent Promise to n2' },
+        },
+      ];
+      const blocks = at(...Array.from({ length: libraryBlocks }, (_, i) => `paxos.go:${50 + i}`));
+      const steps = [
+        step(0, [set(1, { promised: '1', lastVote: '1' })]),
+        { ...step(2, records), blocks },
+      ];
+      const moments = [{ node: 'n1', timeMs: 9, effects: ['send'], to: 'n2' }];
+      return sourceLines({ name: 'promise', moments, steps }).map(({ text }) => text);
+    };
+    assert.deepEqual(linesOf(20), [
+      'n1: promised 1 → 3 at paxos.go:20 ← main.go:9',
+      'n1 sent Promise to n2 at paxos.go:30 ← paxos.go:21 ← main.go:9',
+    ]);
+    // A small helper is no library.
+    assert.match(
+      linesOf(0).join('\n'),
+      /lastVote .*to n2 at main.go:2 ← main.go:3 ← paxos.go:30$/s,
+    );
+  });
+
   it('tell files of one name apart, even if only one of them is shown', () => {
     const stack = ['vote/mod.rs', 'log/mod.rs', 'main.rs'].map((file) => ({
       file: `/app/src/${file}`,
@@ -298,7 +329,8 @@ describe('the source lines of a failure', () => {
 });
 
 describe('the source lines of a repeated exchange', () => {
-  const at = (line: number) => ({ file: '/app/raft.go', line });
+  const glueFrom = 100;
+  const at = (line: number) => ({ file: line < glueFrom ? '/app/raft.go' : '/app/glue.go', line });
 
   /** Every step runs line 1, and every message line 2. */
   function linesOf(sender: string, quote: string, replyBlocks = [30, 33], isLocal = false) {
@@ -307,7 +339,9 @@ describe('the source lines of a repeated exchange', () => {
     function run(node: string, received: string, blocks: number[], sent?: string) {
       const peer = node === 'n1' ? 'n2' : 'n1';
       const bodyOf = (type: string) => new Payload(JSON.stringify({ type }), { type });
-      const send = sent && { type: 'send', to: peer, body: bodyOf(sent), stack: [at(blocks[0])] };
+      const hasGlue = replyBlocks.some((line) => line >= glueFrom);
+      const stack = [blocks[0], ...(hasGlue ? [glueFrom] : [])].map(at);
+      const send = sent && { type: 'send', to: peer, body: bodyOf(sent), stack };
       const ran = { type: 'blocks', blocks: [1, ...(received ? [2] : []), ...blocks].map(at) };
       const input = received ? { type: 'message', from: peer, body: bodyOf(received) } : {};
       record(
@@ -347,6 +381,12 @@ describe('the source lines of a repeated exchange', () => {
 
   it('name where a reply ends that has no handler', () =>
     assert.equal(linesOf('n2', 'Reply', []).at(-1), 'n1 handled Reply from n2 at raft.go:2'));
+
+  it("name the library's part of a handler, and not the glue's", () =>
+    assert.equal(linesOf('n2', 'Reply', [101, 30, 33, 102]).at(-1), reply));
+
+  it('name where the library ends a reply that only the glue tells from others', () =>
+    assert.equal(linesOf('n2', 'Reply', [101]).at(-1), 'n1 handled Reply from n2 at raft.go:2'));
 
   it('yield to a held lock', () => assert.deepEqual(linesOf('n2', 'Reply', [30], true), []));
 });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { OrdinaryProcess } from '#src/adapter/stepped/loop/process';
 import { outputMark } from '#src/adapter/stepped/output-marks';
-import { ProgramEnd } from '#src/adapter/stepped/program';
+import { ProgramPipes } from '#src/adapter/stepped/program';
 
 /** What is logged of one step, in which these nodes have inputs. */
 function logged(nodes: string[], printed: string, effects: object[] = []): string[] {
   const lines: string[] = [];
   const output = { append() {}, log: ({ node, text }) => lines.push(`${node}: ${text}`) };
-  const end = new ProgramEnd(
+  const end = new ProgramPipes(
     Object({ nodes, output, schedule() {}, onError: assert.fail }),
     () => undefined,
   );

@@ -284,7 +284,7 @@ describe('a disk in the step loop', () => {
     const timeline = { nowNs: () => 0, push: (_, sync) => due.push(sync) };
     const fsyncMs = () => ({ min: 1, mean: 1 });
     const disk = new LoopDisk({ key, timeline, fsyncMs, onSynced: () => undefined });
-    const add = (record) => disk.write({ sequence: record, record, replaces: record < 0 });
+    const add = (record) => disk.write({ sequence: record, record, replace: record < 0 });
     durable.forEach(add);
     while (due.length > 0) due.shift().fire();
     unsynced.forEach(add);

@@ -74,7 +74,7 @@ function shippedFiles(): readonly string[] {
     .filter((file) => file !== '' && existsSync(join(root, file)));
 }
 
-/** Writes the part that all platforms share. With `bin/dissent.js`, any Node 24 can run it. */
+/** Writes the part that all platforms share. With `bin/dissent.js`, any Node 26 can run it. */
 export async function writePackage(folder: string): Promise<void> {
   for (const file of shippedFiles()) cpSync(join(root, file), join(folder, file));
   writeExampleGlue(folder);

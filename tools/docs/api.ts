@@ -1,18 +1,9 @@
-/**
- * Generates `docs/api.md` from the exports of each entry point, with TypeScript's own API. TypeDoc
- * does not support TypeScript 7.
- */
+/** Generates `docs/api.md` from the exports of each entry point. */
 
 import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
-import {
-  API,
-  type Symbol as Export,
-  type Project,
-  SignatureKind,
-  SymbolFlags,
-} from 'typescript/unstable/sync';
+import { type Symbol as Export, SymbolFlags } from 'typescript/unstable/sync';
 import { code, table } from './markdown.ts';
+import { commentOf, exportsOf, project, usageOf } from './project.ts';
 
 /** By subpath, in the order of the page. */
 const purposes: Readonly<Record<string, string>> = {
@@ -31,7 +22,7 @@ const purposes: Readonly<Record<string, string>> = {
   './nemesis': 'Holds the shipped faults and registers [custom ones](write-a-fault.md).',
   './history': 'Reads, validates and writes [histories](histories.md).',
   './sql':
-    'Provides [SQL clients](clients.md#sql-databases) for adapters of PostgreSQL- and MySQL-compatible databases.',
+    'Provides [SQL clients](sql.md#adapters-for-compatible-databases) for adapters of PostgreSQL- and MySQL-compatible databases.',
   './sim':
     'Runs [deterministic simulations](algorithms.md#simulate-the-built-in-algorithms) and [randomized tests](hunt.md).',
   './state-machine': 'Replicates a [custom state machine](state-machine.md).',
@@ -44,43 +35,21 @@ interface Described {
   readonly text: string;
 }
 
-function describe(project: Project, exported: Export): Described {
-  const { checker } = project;
+function describe(exported: Export): Described {
   const { name, flags } = exported;
-  const symbol = flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-  const isValue = (symbol.flags & SymbolFlags.Value) !== 0;
-  const type = isValue ? checker.getTypeOfSymbol(symbol) : undefined;
-  const [call] = type === undefined ? [] : checker.getSignaturesOfType(type, SignatureKind.Call);
-  const parameters = call?.getParameters().map((parameter) => {
-    const written = parameter.valueDeclaration?.resolve(project);
-    const isRest = written !== undefined && Reflect.get(written, 'dotDotDotToken') !== undefined;
-    const isOptional = ['questionToken', 'initializer'].some(
-      (part) => written !== undefined && Reflect.get(written, part) !== undefined,
-    );
-    // Destructured parameters have no name.
-    const label = parameter.name.startsWith('__') ? '{...}' : parameter.name;
-    return `${isRest ? '...' : ''}${label}${isOptional ? '?' : ''}`;
-  });
+  const symbol =
+    flags & SymbolFlags.Alias ? project().checker.getAliasedSymbol(exported) : exported;
   return {
     name,
-    isValue,
-    usage: parameters === undefined ? name : `${name}(${parameters.join(', ')})`,
-    text: name === 'z' ? 'The zod instance that validates options.' : commentOf(project, symbol),
+    isValue: (symbol.flags & SymbolFlags.Value) !== 0,
+    usage: usageOf(symbol, name),
+    text: name === 'z' ? 'The zod instance that validates options.' : commentOf(symbol),
   };
 }
 
-/** The first paragraph of the doc comment. */
-const commentOf = ({ checker }: Project, symbol: Export): string =>
-  checker.getDocumentationCommentOfSymbol(symbol).split(/\n\s*\n/)[0] ?? '';
-
-function section(project: Project, subpath: string, file: string): string {
-  const { checker, program } = project;
-  const source = program.getSourceFile(resolve(file));
-  const module = source && checker.getSymbolAtLocation(source);
-  if (module === undefined) throw new Error(`${file} is not a module of tsconfig.build.json`);
-  const all = checker
-    .getExportsOfModule(module)
-    .map((one) => describe(project, one))
+function section(subpath: string, file: string): string {
+  const all = exportsOf(file)
+    .map(describe)
     .toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
   // The shipped workloads, faults and models are plain objects, which their own pages describe.
   const kindOf = ({ name, isValue, usage, text }: Described): string => {
@@ -104,27 +73,13 @@ function section(project: Project, subpath: string, file: string): string {
   ].join('\n\n');
 }
 
-export function openProject(): { readonly project: Project } & Disposable {
-  const api = new API({ cwd: process.cwd() });
-  const snapshot = api.updateSnapshot({ openProject: resolve('tsconfig.build.json') });
-  const [project] = snapshot.getProjects();
-  if (project !== undefined) return { project, [Symbol.dispose]: () => api.close() };
-  api.close();
-  throw new Error('tsconfig.build.json did not load');
-}
-
 export function apiReference(): string {
-  using opened = openProject();
-  return apiReferenceOf(opened.project);
-}
-
-export function apiReferenceOf(project: Project): string {
   const { exports } = JSON.parse(readFileSync('package.json', 'utf8')) as {
     exports: Record<string, string>;
   };
   const missing = Object.keys(exports).filter((one) => !one.endsWith('.json') && !purposes[one]);
   if (missing.length > 0) throw new Error(`describe the entry points ${missing.join(', ')}`);
   return Object.keys(purposes)
-    .map((subpath) => section(project, subpath, exports[subpath] ?? ''))
+    .map((subpath) => section(subpath, exports[subpath] ?? ''))
     .join('\n\n');
 }

@@ -1,4 +1,4 @@
-/** Generates the classification of the protocol rules in `docs/leads.md`. */
+/** Generates the classification of the protocol rules in `docs/protocol-rules.md#leads`. */
 
 import { protocolRules } from '#checkers/protocol/all';
 import { table } from './markdown.ts';

@@ -5,6 +5,9 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { generators, regenerated } from './pages.ts';
+import { closeProject } from './project.ts';
+
+using _ = { [Symbol.dispose]: closeProject };
 
 for (const page of Object.keys(generators)) {
   const text = await regenerated(page);

@@ -18,4 +18,9 @@ export const table = (head: readonly string[], rows: readonly (readonly string[]
   ].join('\n');
 
 /** Turns the `docs/page.md` of help texts into links. */
-export const linked = (text: string): string => text.replace(/\bdocs\/([\w-]+\.md)/g, '[$1]($1)');
+export const linked = (text: string): string =>
+  text.replace(/\bdocs\/([\w-]+\.md)(#[\w-]+)?/g, '[$1]($1$2)');
+
+/** Shortens the links of a text to sections of the page on which it stands. */
+export const onPage = (page: string, text: string): string =>
+  text.replaceAll(`[${page}](${page}#`, '[below](#').replaceAll(`](${page}#`, '](#');

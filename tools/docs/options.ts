@@ -14,7 +14,9 @@ function valuesOf(schema: Schema): string {
   const { type, minimum, maximum, exclusiveMinimum, exclusiveMaximum } = schema;
   if (schema.enum !== undefined) return schema.enum.map((one) => code(String(one))).join(', ');
   if (schema.anyOf !== undefined) return schema.anyOf.map(valuesOf).join(' or ');
-  if (type === 'object') return code(`{${Object.keys(schema.properties ?? {}).join(', ')}}`);
+  if (schema.const !== undefined) return code(String(schema.const));
+  if (type === 'object' && schema.properties !== undefined)
+    return code(`{${Object.keys(schema.properties ?? {}).join(', ')}}`);
   const bounds = [
     minimum === undefined || minimum === Number.MIN_SAFE_INTEGER ? '' : `≥ ${minimum}`,
     exclusiveMinimum === undefined ? '' : `> ${exclusiveMinimum}`,
@@ -32,7 +34,7 @@ const rowsIn = ({ properties = {} }: Schema, prefix: string): Row[] =>
     return [[code(`${prefix}${name}`), valuesOf(one), usual, one.description ?? '']];
   });
 
-const rowsOf = (schema: z.ZodType): Row[] =>
+export const rowsOf = (schema: z.ZodType): Row[] =>
   rowsIn(z.toJSONSchema(schema, { unrepresentable: 'any', io: 'input' }), '');
 
 /**

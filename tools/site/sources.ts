@@ -43,11 +43,9 @@ function listing(root: string, path: string): string {
 
 const unsearched = '---\nsearch:\n  exclude: true\n---\n\n';
 
-/** Listings, release notes, lists of links and moved pages would outrank a term's explanation. */
-const isSearched = (root: string, file: string): boolean =>
-  file.endsWith('.md') &&
-  ![index, 'CHANGELOG.md'].includes(file) &&
-  !readFileSync(join(root, file), 'utf8').startsWith('Moved to [');
+/** Listings, release notes and lists of links would outrank a term's explanation. */
+const isSearched = (file: string): boolean =>
+  file.endsWith('.md') && ![index, 'CHANGELOG.md'].includes(file);
 
 /** The contents by their path in the site. Throws if a linked file does not exist. */
 export function sourcesOf(root: string): Map<string, string | Buffer> {
@@ -71,7 +69,7 @@ export function sourcesOf(root: string): Map<string, string | Buffer> {
   };
   const sources = new Map<string, string | Buffer>();
   for (const file of files) {
-    const header = isSearched(root, file) ? '' : unsearched;
+    const header = isSearched(file) ? '' : unsearched;
     const content = isImage(file) ? readFileSync(join(root, file)) : header + convert(file);
     sources.set(pathInSite(file), content);
   }

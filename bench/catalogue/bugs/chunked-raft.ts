@@ -94,6 +94,21 @@ export const chunkedRaftBugs = bugsIn(chunkedRaft, [
     edits: [['new Map(JSON.parse(state))', 'new Map([...this.values, ...JSON.parse(state)])']],
   },
   {
+    name: 'install-keeps-commit',
+    defect: 'an installed snapshot does not advance the commit index',
+    edits: [['this.commit = base.index;', '']],
+  },
+  {
+    name: 'transfer-skips-election',
+    defect: "a transfer's target takes over in the same term, without an election",
+    edits: [
+      [
+        'this.isVoter()) this.campaign(true);',
+        "this.isVoter()) (this.become('candidate'), (this.votes = new Set(this.config.members)), this.countVotes());",
+      ],
+    ],
+  },
+  {
     name: 'fixed-quorum',
     defect: 'the size of a quorum does not follow membership changes',
     edits: [

@@ -43,7 +43,7 @@ function built(): string {
     copyFileSync(join(fixture, file), join(folder, file));
   if (!existsSync(binary)) {
     console.error(`building ${binary}`);
-    execFileSync('g++', ['-std=c++17', '-w', '-static', source, '-o', `${binary}.new`]);
+    execFileSync('g++', ['-std=c++23', '-w', '-static', source, '-o', `${binary}.new`]);
     renameSync(`${binary}.new`, binary);
   }
   return folder;

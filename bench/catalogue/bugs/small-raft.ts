@@ -67,6 +67,16 @@ export const smallRaftBugs = bugsIn(smallRaft, [
     ],
   },
   {
+    name: 'votes-twice',
+    defect: 'a voter grants a second vote in one term',
+    edits: [[" && ['', from].includes(this.votedFor)", '']],
+  },
+  {
+    name: 'duplicate-vote-counted',
+    defect: 'a candidate counts a repeated vote again',
+    edits: [['this.votes.add(from)', 'this.votes.add(from + this.votes.size)']],
+  },
+  {
     name: 'timed-deposed-reads',
     defect: 'as deposed-reads, with timers on the clock and only the default faults',
     design: [...design.clockTimers, ...design.plainAdapter],
@@ -95,8 +105,32 @@ export const smallRaftBugs = bugsIn(smallRaft, [
     edits: [["m.term === term && m.type === 'Vote'", "m.type === 'Vote'"]],
   },
   {
+    name: 'match-kept',
+    defect: 'a reelected leader keeps the match indexes of its previous term',
+    edits: [['+ 1, match: 0 }', '+ 1, match: this.progress.get(peer)?.match ?? 0 }']],
+  },
+  {
     name: 'followers-never-commit',
     defect: "followers ignore the leader's commit index",
     edits: [['this.commitTo(Math.min(commit, prevIndex + entries.length));', '']],
+  },
+  {
+    name: 'timeout-refuses',
+    defect: 'a leader refuses a request that is uncommitted after three ticks, but keeps its entry',
+    edits: [
+      design.member('pending = new Map<number, number>();'),
+      design.onRequest("if (this.role === 'leader') this.pending.set(request.id, 3);"),
+      [
+        'if (request) this.store.apply(this.io, request);',
+        '$&\n      if (request) this.pending.delete(request.id);',
+      ],
+      [
+        '  tick(): void {',
+        `$&
+    for (const [id, ticks] of this.pending)
+      if (ticks > 1) this.pending.set(id, ticks - 1);
+      else if (this.pending.delete(id)) this.io.refuse(id);`,
+      ],
+    ],
   },
 ]);

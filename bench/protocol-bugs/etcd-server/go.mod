@@ -1,6 +1,6 @@
 module server
 
-go 1.26.8
+go 1.27
 
 require go.etcd.io/raft/v3 v3.6.0
 

@@ -1,6 +1,6 @@
 /** The mutants that passed the screening, in one file for each half. */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashOf } from '../build.ts';
 import type { Server } from '../plant.ts';
@@ -27,17 +27,6 @@ export const readMutants = (half: Half): Mutant[] =>
     .split('\n')
     .filter(Boolean)
     .map((line) => JSON.parse(line) as Mutant);
-
-/** Replaces the mutants of these servers. */
-export function writeMutants(servers: readonly Server[], mutants: readonly Mutant[]): void {
-  for (const half of halfNames) {
-    const lines = [
-      ...readMutants(half).filter(({ server }) => !servers.includes(server)),
-      ...mutants.filter(({ name }) => halfOf(name) === half),
-    ].map((one) => `${JSON.stringify(one)}\n`);
-    writeFileSync(pathOf(half), lines.sort().join(''));
-  }
-}
 
 export const summaryOf = ({ operator, file, line, fn, harm, seeds, schedules }: Mutant): string =>
   `${operator} at ${file}:${line} (${fn}): ${harm} in ${seeds.length} of ${schedules} schedules`;

@@ -70,7 +70,7 @@ export const proposalQuorum: ProtocolRule<PaxosState> = {
     if (!election) return replacesValue(step, state) ? 'unprepared-ballot' : undefined;
     const [supporters, voters] = [elections.supporters(from, election), state.voters(from)];
     if (voters < 2) return 'voters';
-    const sufficiency = elections.sufficiency('election', supporters.length, voters);
+    const sufficiency = elections.sufficiency('election', supporters, voters);
     if (sufficiency !== 'none') return findingOf(sufficiency);
     // Anyone may propose the chosen value again.
     const isRepeat = state
@@ -78,9 +78,15 @@ export const proposalQuorum: ProtocolRule<PaxosState> = {
       .proposals.values()
       .some(({ first }) => first !== step && first.value === step.value);
     if (isRepeat && state.mayBeChosen(slot)) return undefined;
+    const last = state.latePromises.get(from, election.first.slot ?? '');
+    const late = last && last.after >= election.first.number ? last : undefined;
+    const cause = late
+      ? `; its promise from ${late.step.from} was for ballot ${late.step.ballot}`
+      : '';
     return {
-      text: `${from} proposed in ballot ${ballot}${forSlot(slot)} with the promises of only ${outOf(supporters, voters)}`,
+      text: `${from} proposed in ballot ${ballot}${forSlot(slot)} with the promises of only ${outOf(supporters, voters)}${cause}`,
       evidence: [election.first, ...election.grants.values()],
+      arrivals: late ? [late] : [],
       isAlone: supporters.length === 1,
     };
   },
@@ -136,10 +142,10 @@ export const highestValue: ProtocolRule<PaxosState> = {
     if (!reports.some((one) => proposals.has(one.ballot))) return undefined;
     const against = reports.filter((one) => forbids(one, reports, step, state));
     // The proposer may have used any quorum of the promises that had arrived.
-    const { length } = elections
+    const quorum = elections
       .supporters(from, election)
       .filter((node) => !against.some((one) => one.step.from === node));
-    const sufficiency = elections.sufficiency('election', length, state.voters(from));
+    const sufficiency = elections.sufficiency('election', quorum, state.voters(from));
     if (against.length === 0) return 'holds';
     if (sufficiency !== 'none') return findingOf(sufficiency);
     const highest = against.reduce((a, b) => (precedes(a.ballot, b.ballot) ? b : a));
@@ -170,11 +176,16 @@ function checkDecision(node: string, slot: string, state: PaxosState): Finding {
     return undefined;
   const acceptors = state.acceptors(best, node);
   const voters = state.voters(best.first.from);
-  const size = acceptors.length + state.askedOtherwise(best.first, acceptors).length;
-  if (state.elections.sufficiency('replication', size, voters) !== 'none') return undefined;
+  const possible = [...acceptors, ...state.askedOtherwise(best.first, acceptors)];
+  if (state.elections.sufficiency('replication', possible, voters) !== 'none') return undefined;
+  // The node may have added up the acceptances of different ballots.
+  const others = proposals
+    .flatMap(({ acceptances }) => [...acceptances.values()])
+    .filter(({ from, to }) => to === node && !acceptors.includes(from))
+    .slice(-voters);
   return {
     text: `${node} decided slot ${slot}, but no ballot had a quorum: only ${outOf(acceptors, voters)} had accepted in ballot ${best.first.ballot}`,
-    evidence: [best.first, ...best.acceptances.values()],
+    evidence: [best.first, ...best.acceptances.values(), ...others],
     isAlone: acceptors.length === 1,
   };
 }

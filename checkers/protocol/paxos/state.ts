@@ -5,6 +5,7 @@ import { precedes } from '../../invariants/rank.ts';
 import type { Applied } from '../applied.ts';
 import type { Election, Elections, Sufficiency } from '../elections.ts';
 import { LeaderLog, type LogChange, noChange } from '../leader-log.ts';
+import type { Arrival } from '../rule.ts';
 import type { Step } from '../step.ts';
 import { Table } from '../table.ts';
 import type { Uncertainty } from '../uncertainty.ts';
@@ -44,6 +45,8 @@ export class PaxosState {
   readonly #accepted = new Map<string, Map<string, Step>>();
   /** By node and slot. */
   readonly #prepared = new Map<string, Election[]>();
+  /** By proposer and slot: the last promise that arrived after it had left that ballot. */
+  readonly latePromises = new Table<Arrival>();
   readonly #promised = new Set<string>();
   /** By node and ballot. */
   readonly #logs = new Table<LeaderLog>();
@@ -97,8 +100,8 @@ export class PaxosState {
   }
 
   replication(proposal: Proposal, learner?: string): Sufficiency {
-    const { length } = this.acceptors(proposal, learner);
-    return this.elections.sufficiency('replication', length, this.voters(proposal.first.from));
+    const acceptors = this.acceptors(proposal, learner);
+    return this.elections.sufficiency('replication', acceptors, this.voters(proposal.first.from));
   }
 
   mayBeChosen(slot: string | undefined): boolean {
@@ -152,8 +155,8 @@ export class PaxosState {
     const support = all
       .slice(all.findLastIndex(({ first }) => !precedes(ballot, first.ballot)) + 1)
       .filter(({ first }) => !this.slot(slot).proposals.has(first.ballot))
-      .map((one) => elections.supporters(from, one).length)
-      .map((size) => elections.sufficiency('election', size, this.voters(from)));
+      .map((one) => elections.supporters(from, one))
+      .map((nodes) => elections.sufficiency('election', nodes, this.voters(from)));
     return elections.hasQuorum(support);
   }
 
@@ -208,9 +211,13 @@ export class PaxosState {
     this.announced = [];
   }
 
-  arrived(step: Step): void {
+  arrived(arrival: Arrival): void {
+    const { step } = arrival;
     const { kind, from, to, ballot, number } = step;
     if (kind === 'prepare') return;
+    const latest = kind === 'promise' && this.#prepared.get(`${to} ${step.slot ?? ''}`)?.at(-1);
+    if (latest && precedes(ballot, latest.first.ballot))
+      this.latePromises.set(to, step.slot ?? '', arrival);
     const slot = this.slot(step.slot);
     const { requests, acceptances, learners } = slot.proposals.get(ballot) ?? {};
     if (kind === 'accept') {

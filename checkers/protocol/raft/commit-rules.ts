@@ -53,6 +53,7 @@ export const commitQuorum: ProtocolRule<RaftState> = {
     const { from, ballot, commit = 0 } = step;
     const own = state.leadership(from, ballot) as Leadership;
     const holders = state.holders(own, commit);
+    const voters = state.elections.configurationFor(holders, state.elections.count(own.voters));
     const discounted = [...state.replica(from).outdated.values()].filter(
       ({ step: one, after }) =>
         after >= own.first.number &&
@@ -64,7 +65,7 @@ export const commitQuorum: ProtocolRule<RaftState> = {
         `; the acknowledgement of ${one.from} was for term ${one.request?.ballot ?? one.ballot}`,
     );
     return {
-      text: `${from} committed index ${commit} in term ${ballot}, but only ${outOf(holders, state.elections.count(own.voters))} had confirmed that entry${notes.join('')}`,
+      text: `${from} committed index ${commit} in term ${ballot}, but only ${outOf(holders, voters)} had confirmed that entry${notes.join('')}`,
       evidence: evidenceFor(own, commit),
       arrivals: discounted,
       isAlone: holders.length <= 1,
@@ -83,7 +84,9 @@ export const commitOwnTerm: ProtocolRule<RaftState> = {
     const found = justification(step, state, (one) => {
       if (commit > one.inherited) return state.replication(one, commit, from);
       // No leader can replace an entry that every voter has.
-      const isOnAll = state.holders(one, commit, from).length >= state.elections.count(one.voters);
+      const [{ elections }, holders] = [state, state.holders(one, commit, from)];
+      const isOnAll =
+        holders.length >= elections.configurationFor(holders, elections.count(one.voters));
       return isOnAll ? 'majority' : state.replication(one, one.inherited + 1, from);
     });
     if (found !== 'none') return found;

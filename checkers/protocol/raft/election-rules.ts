@@ -38,12 +38,13 @@ export const electionQuorum: ProtocolRule<RaftState> = {
     const { elections } = state;
     const leadership = state.leadership(from, ballot);
     if (leadership?.first !== step) return undefined;
-    const voters = elections.count(leadership.voters);
-    if (voters < 2) return 'voters';
+    const unchanged = elections.count(leadership.voters);
+    if (unchanged < 2) return 'voters';
     const election = elections.of(from, ballot);
     // The configuration may name the first leader.
     if (election === undefined && leadership.term === 1) return 'configured-leader';
     const supporters = elections.supporters(from, election);
+    const voters = elections.configurationFor(supporters, unchanged);
     if (2 * supporters.length > voters) return 'holds';
     const last = elections.lastVotes.get(from);
     const isLate = (last?.arrivedAfter ?? 0) >= (election?.first.number ?? 1);

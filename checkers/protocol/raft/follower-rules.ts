@@ -104,6 +104,7 @@ function checkRejection(step: Step, state: RaftState): Finding {
   const [append, leadership] = [state.rejectedBy(step), state.leadershipFor(step)];
   // A leader may no longer know the term of a compacted entry.
   if (!append || !leadership || (append.prevTerm ?? 1) <= 0) return undefined;
+  if (state.previousTerms.isIgnored(append)) return undefined;
   const progress = leadership.followers.get(from);
   const held = state.mustMatch(leadership, from, append.arrivedAfter ?? 0);
   const { prevIndex } = append;

@@ -13,6 +13,8 @@ export interface Mark {
 /** The messages that raised an index. */
 export class HighWater {
   readonly #marks: Mark[] = [];
+  /** The highest index among the forgotten marks, with the earliest of their messages. */
+  #forgotten: Mark | undefined;
 
   get last(): Mark | undefined {
     return this.#marks.at(-1);
@@ -26,18 +28,53 @@ export class HighWater {
     if (index > this.index) this.#marks.push({ index, step });
   }
 
+  /** Forgets the marks of the messages up to this number, except for the last of them. */
+  forgetUntil(number: number): void {
+    const old = this.#marks.splice(0, this.#count((mark) => mark.step.number <= number) - 1);
+    const [first, last] = [this.#forgotten ?? old[0], old.at(-1)];
+    if (first && last) this.#forgotten = { index: last.index, step: first.step };
+  }
+
+  /** The first message that reached this index, or an earlier one if that is forgotten. */
   firstReaching(index: number): Step | undefined {
     if (index > this.index) return undefined;
+    if (this.#forgotten && index <= this.#forgotten.index) return this.#forgotten.step;
     return this.#marks[this.#count((mark) => mark.index < index)]?.step;
   }
 
-  /** The last one among the messages up to this number. */
+  /** The last mark among the messages up to this number, unless it is forgotten. */
   lastUntil(number: number): Mark | undefined {
     return this.#marks[this.#count((mark) => mark.step.number <= number) - 1];
   }
 
   #count(isEarly: (mark: Mark) => boolean): number {
     return partitionPoint(this.#marks.length, (i) => isEarly(this.#marks[i] as Mark));
+  }
+}
+
+/** `FirstAppends` keeps at least this many indexes, and at most twice as many. */
+const indexesKept = 256;
+
+/** The first append after each index that one sender has delivered to a node. */
+export class FirstAppends {
+  /** By previous index. The value is null if there were appends of several terms. */
+  readonly #steps = new Map<number, Step | null>();
+  /** The lowest indexes are forgotten, since only a rejection at the log's end shows a loss. */
+  #forgottenUpTo = -Infinity;
+
+  after(index: number | undefined): Step | undefined {
+    return index === undefined ? undefined : (this.#steps.get(index) ?? undefined);
+  }
+
+  add(prevIndex: number, step: Step): void {
+    const known = this.#steps.get(prevIndex);
+    if (known?.ballot === step.ballot || prevIndex <= this.#forgottenUpTo) return;
+    this.#steps.set(prevIndex, known === undefined ? step : null);
+    if (this.#steps.size < 2 * indexesKept) return;
+    for (const index of [...this.#steps.keys()].sort((a, b) => a - b).slice(0, indexesKept)) {
+      this.#steps.delete(index);
+      this.#forgottenUpTo = index;
+    }
   }
 }
 
@@ -60,6 +97,13 @@ export class Progress {
   readonly reported = new HighWater();
   /** The part of `reported` that has reached the leader. */
   readonly delivered = new HighWater();
+
+  /** Forgets the messages up to this number. A rule that would need one of them is more lenient. */
+  forgetUntil(number: number): void {
+    for (const marks of [this.received, this.acknowledged, this.reported, this.delivered])
+      marks.forgetUntil(number);
+    for (const [range, { after }] of this.stale) if (after <= number) this.stale.delete(range);
+  }
 
   /** Whether the leader may know that the follower has this index. */
   mayMatch(index: number, uncertainty: Uncertainty): boolean {

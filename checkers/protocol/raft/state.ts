@@ -11,7 +11,9 @@ import type { Arrival } from '../rule.ts';
 import type { Entry, Step } from '../step.ts';
 import { Table } from '../table.ts';
 import type { Uncertainty } from '../uncertainty.ts';
-import { HighWater, type Mark, Progress } from './progress.ts';
+import { HeldEntries } from './held-entries.ts';
+import { PreviousTerms } from './previous-terms.ts';
+import { FirstAppends, HighWater, type Mark, Progress } from './progress.ts';
 import { Witnesses } from './witnesses.ts';
 
 export interface Leadership {
@@ -26,14 +28,13 @@ export interface Leadership {
 }
 
 class Replica {
-  /** By index: the terms of the entries that it may have had there. 0 is any term. */
-  readonly terms = new Map<number, number[]>();
+  readonly entries = new HeldEntries();
   /** The appends whose previous entry it lacks so far. Its threads may handle them later. */
   readonly waiting: Step[] = [];
   /** By previous index: the older ones among those, which are not searched at every message. */
   readonly parked = new Map<number, Step[]>();
-  /** By sender and previous index: the first such append. Null if there were several terms. */
-  readonly appendsAfter = new Table<Step | null, number | undefined>();
+  /** The appends that have arrived, by sender. */
+  readonly appends = new Map<string, FirstAppends>();
   /** By follower: its last acknowledgement that arrived after this node had left that term. */
   readonly outdated = new Map<string, Arrival>();
   readonly snapshots = new HighWater();
@@ -51,11 +52,7 @@ class Replica {
   wasAlone = false;
 
   add(index: number, term = 0): void {
-    const terms = this.terms.get(index);
-    if (terms === undefined) this.terms.set(index, [term]);
-    else if (!terms.includes(term)) terms.push(term);
-    else return;
-    if (this.parked.size > 0) this.unpark([index]);
+    if (this.entries.add(index, term) && this.parked.size > 0) this.unpark([index]);
   }
 
   unpark(indexes: Iterable<number> = this.parked.keys()): void {
@@ -69,6 +66,12 @@ class Replica {
 /** Beyond this, the oldest are parked until their previous index or a snapshot arrives. */
 const waitingMax = 32;
 
+/**
+ * The followers' progress keeps at least this many of the latest messages, and about twice as many
+ * at most, so that a long run needs no memory for each message.
+ */
+export const messagesKept = 10_000;
+
 /** Of two appends with one previous index. */
 const followsSameEntry = (a: Step, b: Step | undefined): boolean =>
   a.ballot === b?.ballot && a.prevTerm === b.prevTerm;
@@ -77,6 +80,7 @@ export class RaftState {
   readonly elections: Elections;
   readonly uncertainty: Uncertainty;
   readonly witnesses = new Witnesses();
+  readonly previousTerms = new PreviousTerms();
   /** The highest commit index that was sent. */
   committed = 0;
   /** The entries up to this index precede the first leader, so any node may have them. */
@@ -92,6 +96,9 @@ export class RaftState {
   /** Some designs report success for every append without entries. */
   #rejectsHeartbeats = false;
   readonly #leaderships = new Table<Leadership>();
+  /** The progress of every follower of every leader. */
+  readonly #progresses: Progress[] = [];
+  #forgottenUntil = 0;
   readonly #replicas = new Map<string, Replica>();
   /** A snapshot cannot have an index before this message. */
   readonly #firstSent = new Map<number, number>();
@@ -119,9 +126,9 @@ export class RaftState {
 
   /** Without `term`, any entry at the index will do. */
   mayHave(node: string, index: number, term: number | undefined): boolean {
-    const { terms, snapshots, wasAlone } = this.replica(node);
+    const { entries, snapshots, wasAlone } = this.replica(node);
     if (index <= this.initial) return true;
-    if (terms.get(index)?.some((one) => one === 0 || one === (term ?? one))) return true;
+    if (entries.has(index, term)) return true;
     if (term === undefined ? wasAlone : term < this.#firstTerm || this.#mayHaveLed(node, term))
       return true;
     if (term !== undefined && (this.#committedTerms.get(index) ?? term) !== term) return false;
@@ -184,8 +191,8 @@ export class RaftState {
 
   /** The append that was rejected or, if that is uncertain, the earliest that it can be. */
   rejectedBy({ from, to, ballot, prevIndex, request }: Step): Step | undefined {
-    const { appendsAfter, term } = this.replica(from);
-    const append = request ?? appendsAfter.get(to, prevIndex);
+    const { appends, term } = this.replica(from);
+    const append = request ?? appends.get(to)?.after(prevIndex);
     // Otherwise the cause may be the leader's term, and not its log.
     return append?.ballot === ballot && term <= Number(ballot) ? append : undefined;
   }
@@ -207,12 +214,13 @@ export class RaftState {
   }
 
   replication(leadership: Leadership, index: number, follower?: string): Sufficiency {
-    const { length } = this.holders(leadership, index, follower);
-    return this.elections.sufficiency(
-      'replication',
-      length,
-      this.elections.count(leadership.voters),
-    );
+    const { elections, uncertainty } = this;
+    const holders = this.holders(leadership, index, follower);
+    const found = elections.sufficiency('replication', holders, elections.count(leadership.voters));
+    // A leader that has removed itself, and still counts itself, seems to have half of the voters.
+    return found === 'flexible' && uncertainty.reconfigured.has(leadership.first.from)
+      ? 'none'
+      : found;
   }
 
   mayBeCommitted(index: number): boolean {
@@ -231,12 +239,12 @@ export class RaftState {
   show(step: Step, entries: readonly Entry[], commit: number): LogChange {
     const { from, prevIndex, number } = step;
     const leadership = this.leadership(from, step.ballot) ?? this.#elect(step);
-    const change = leadership.log.show(
-      step,
-      this.witnesses.comparable(step, entries, leadership.log),
-      commit,
-    );
-    const replica = this.replica(from);
+    const [{ log }, replica] = [leadership, this.replica(from)];
+    if (leadership.first === step) this.previousTerms.elected(from, log);
+    const committedTerm = this.#committedTerms.get(prevIndex ?? 0);
+    const sender = { log, term: replica.term, committedTerm };
+    const credible = this.previousTerms.credible(step, entries, sender);
+    const change = log.show(step, this.witnesses.comparable(step, credible, log), commit);
     const isAlone = this.elections.count(leadership.voters) < 2;
     replica.wasAlone ||= isAlone;
     if (!this.hasShownLog) this.initial = Math.max(this.initial, prevIndex ?? 0, commit);
@@ -289,6 +297,7 @@ export class RaftState {
   sent(step: Step): void {
     const { kind, from, ballot, commit = 0 } = step;
     if (kind === 'preVote') return;
+    if (step.number >= this.#forgottenUntil + 2 * messagesKept) this.#forget(step.number);
     this.#raiseTerm(from, ballot);
     if (kind === 'appended') this.#acknowledge(step);
     else if (kind === 'rejected') this.#reject(step);
@@ -324,9 +333,7 @@ export class RaftState {
       replica.snapshots.raise(lastIndex ?? Infinity, step);
       progress.received.raise(lastIndex ?? 0, step);
     } else if (prevIndex !== undefined) {
-      const known = replica.appendsAfter.get(from, prevIndex);
-      if (known?.ballot !== ballot)
-        replica.appendsAfter.set(from, prevIndex, known === undefined ? step : null);
+      getOrCreate(replica.appends, from, () => new FirstAppends()).add(prevIndex, step);
       replica.waiting.push(step);
       progress.latest = step;
     }
@@ -339,7 +346,16 @@ export class RaftState {
   }
 
   #progress({ followers }: Leadership, node: string): Progress {
-    return getOrCreate(followers, node, () => new Progress());
+    return getOrCreate(followers, node, () => {
+      const progress = new Progress();
+      this.#progresses.push(progress);
+      return progress;
+    });
+  }
+
+  #forget(latest: number): void {
+    this.#forgottenUntil = latest - messagesKept;
+    for (const progress of this.#progresses) progress.forgetUntil(this.#forgottenUntil);
   }
 
   #elect(first: Step): Leadership {

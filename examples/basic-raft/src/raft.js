@@ -1,6 +1,6 @@
 /**
- * Leader election and log replication, after figure 2 of the Raft paper. It is the subject of
- * Dissent's guide "Connect a Raft", and has a bug for you to find.
+ * Leader election and log replication, after figure 2 of the Raft paper. Dissent's guide "Test
+ * your Raft" has a node for it. It has a bug for you to find.
  */
 
 import { EventEmitter } from 'node:events';

@@ -137,7 +137,7 @@ class Raft {
 
   commitTo(index: number): void {
     for (const { term, request } of this.log.slice(this.commit, index)) {
-      this.io.applied(++this.commit, `${term}/${request?.id}`);
+      this.io.applied(++this.commit, `${term}/${request?.id ?? 'no-op'}`);
       if (request) this.store.apply(this.io, request);
     }
   }

@@ -90,6 +90,17 @@ const staggerLag = { intervals: 2, ns: 10_000_000 } as const;
 export const stagger = (ms: number, source: Source): Generator =>
   new Spaced(spacing(nsOf('stagger', ms), true), lift(source), undefined);
 
+/** As `stagger`, with a mean interval that may change during the run. */
+export function variableStagger(ms: () => number, source: Source): Generator {
+  const variable = {
+    ...spacing(nsOf('stagger', ms()), true),
+    get intervalNs() {
+      return nsOf('stagger', ms());
+    },
+  };
+  return new Spaced(variable, lift(source), undefined);
+}
+
 /**
  * Emits operations `ms` apart, and catches up without bound when it is late.
  *

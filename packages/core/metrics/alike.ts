@@ -1,18 +1,37 @@
 /**
  * Groups the episodes of several systems into comparable sets. All systems in a round run the same
  * schedule, yet a fault may hit the leader in one and a follower in another. Such episodes are
- * grouped separately and are not tested for differences.
+ * grouped separately and are not tested for differences. Faults with different parameters, such as
+ * a one-way and a two-way partition, never share a group.
  */
 
-import { type Episode, faultFree, wholeRun } from './episodes.ts';
+import { type Episode, type FaultParameters, faultFree, wholeRun } from './episodes.ts';
 import { meanOf } from './student.ts';
 
 /** By system: the episodes of one run, all with the same schedule. */
 export type Round = Readonly<Record<string, readonly Episode[]>>;
 
-export interface EpisodeGroup {
+/** What the episodes of a group have in common. */
+export interface FaultClass {
   readonly fault: string;
+  /** The affected role, or the scheduled target if the role differed between systems. */
   readonly role: string;
+  /** Omitted for the time without faults, and for a whole run. */
+  readonly parameters?: FaultParameters;
+}
+
+/** Equal for the same class. */
+export const keyOf = ({ fault, role, parameters = {} }: FaultClass): string =>
+  JSON.stringify([fault, role, Object.entries(parameters).sort(([a], [b]) => (a < b ? -1 : 1))]);
+
+/** Copies the class from a record with other fields. */
+export const classOf = ({ fault, role, parameters }: FaultClass): FaultClass => ({
+  fault,
+  role,
+  ...(parameters && { parameters }),
+});
+
+export interface EpisodeGroup extends FaultClass {
   /** Whether each injection hit the same roles in all systems. */
   readonly isAlike: boolean;
   readonly episodes: readonly GroupedEpisode[];
@@ -25,20 +44,23 @@ export interface GroupedEpisode {
   readonly episode: Episode;
 }
 
-/** Matches the role of a single node in a system without a leader. */
-const anyNode = /^one\b/;
+/** What a role says besides the nodes: that they were cut off, or hit in turn. */
+const mannerOf = (role: string): string => /( in turn)?( cut off)?$/.exec(role)?.[0] ?? '';
 
 /**
- * In a leaderless system all nodes are equivalent, so a fault on one node takes the role that it
- * had in the round's other systems.
+ * In a leaderless system all nodes are equivalent. A fault that hit as many of them, in the same
+ * manner, therefore takes the role that it had in the round's other systems.
  */
 export function matched(round: Round, leaderless: ReadonlySet<string>): Round {
   const others = Object.entries(round).find(([system]) => !leaderless.has(system))?.[1] ?? [];
-  const roles = new Map(others.map(({ firing, role }) => [firing, role]));
+  const byFiring = new Map(others.map((episode) => [episode.firing, episode]));
   const inStep = (episode: Episode): Episode => {
-    const role = roles.get(episode.firing);
-    const own = ['leader', 'follower'].map((name) => episode.role.replace(anyNode, name));
-    return role !== undefined && own.includes(role) ? { ...episode, role } : episode;
+    const other = episode.firing === undefined ? undefined : byFiring.get(episode.firing);
+    const isEquivalent =
+      other !== undefined &&
+      other.nodesHit === episode.nodesHit &&
+      mannerOf(other.role) === mannerOf(episode.role);
+    return isEquivalent ? { ...episode, role: other.role } : episode;
   };
   return Object.fromEntries(
     Object.entries(round).map(([system, episodes]) => [
@@ -102,8 +124,9 @@ export function groupsOf(rounds: readonly Round[]): EpisodeGroup[] {
       const isAlike =
         firing === undefined ? fault === faultFree || unlike.size === 0 : !unlike.has(firing);
       const role = isAlike || target === undefined ? one.episode.role : target;
-      const key = JSON.stringify([fault, role, isAlike]);
-      const group = groups.get(key) ?? { fault, role, isAlike, episodes: [] };
+      const own = classOf({ ...one.episode, role });
+      const key = `${keyOf(own)} ${isAlike}`;
+      const group = groups.get(key) ?? { ...own, isAlike, episodes: [] };
       groups.set(key, group);
       group.episodes.push(one);
     }
@@ -114,10 +137,7 @@ export function groupsOf(rounds: readonly Round[]): EpisodeGroup[] {
 }
 
 /** One schedule entry, over all runs. */
-export interface Firing {
-  readonly fault: string;
-  /** The affected role, or the scheduled target if the role differed between runs. */
-  readonly role: string;
+export interface Firing extends FaultClass {
   /** Mean times over the runs. */
   readonly startMs: number;
   readonly endMs: number;
@@ -137,7 +157,7 @@ export function firingsOf(rounds: readonly Round[]): Firing[] {
       if (first === undefined) return [];
       const isAlike = own.every(({ role }) => role === first.role);
       return {
-        fault: first.fault,
+        ...classOf(first),
         role: isAlike ? first.role : (first.target ?? first.role),
         startMs: meanOf(own.map(({ span }) => span?.startMs ?? 0)),
         endMs: meanOf(own.map(({ span }) => span?.endMs ?? 0)),

@@ -1,5 +1,6 @@
 /** Which part of a figure accounts for a difference between two systems. */
 
+import { sum } from '../sum.ts';
 import type { Parts } from './phases.ts';
 
 export interface Attribution {
@@ -11,7 +12,7 @@ export interface Attribution {
   readonly share: number;
 }
 
-const totalOf = (parts: Parts): number => Object.values(parts).reduce((a, b) => a + b, 0);
+const totalOf = (parts: Parts): number => sum(Object.values(parts));
 
 const partOf = (parts: Parts, name: string): number =>
   Object.hasOwn(parts, name) ? (parts[name] as number) : 0;
@@ -27,12 +28,15 @@ export function attribute(more: Parts, less: Parts): Attribution | undefined {
   return all.toSorted((a, b) => b.share - a.share)[0];
 }
 
+/** The part that `alignedPhases` makes of two phases. */
+export const commitAndReturn = 'commit and return';
+
 /** If one system reports no commits, its `return` includes them, so the other's must too. */
 export function alignedPhases(a: Parts, b: Parts): readonly [Parts, Parts] {
   if ('commit' in a === 'commit' in b) return [a, b];
-  const merged = ({ commit = 0, ...rest }: Parts): Parts => ({
+  const merged = ({ commit = 0, return: returned = 0, ...rest }: Parts): Parts => ({
     ...rest,
-    return: (rest['return'] ?? 0) + commit,
+    [commitAndReturn]: commit + returned,
   });
   return [merged(a), merged(b)];
 }

@@ -29,7 +29,7 @@ export interface LoadStep {
   readonly p99Ms: number | null;
   /** The mean time from sending a request to its completion. */
   readonly serviceMs: number;
-  /** Its median, which stalls hardly change. Older runs lack it, and `stallMs`. */
+  /** Its median, which stalls hardly change. */
   readonly medianServiceMs?: number;
   /** How far the responses fell behind an even pace: about the length of the longest stall. */
   readonly stallMs?: number;

@@ -6,10 +6,18 @@
  *     other     everything else                                   1 %
  *
  * Each family is one test (`significance.ts`), so a comparison of equal systems reports any
- * difference in at most 5 % of all cases.
+ * difference in at most 5 % of all cases. A metric that restates the downtime has no test of its
+ * own, which could contradict that of the downtime.
  */
 
-import { type EpisodeGroup, type GroupedEpisode, groupsOf, type Round } from './alike.ts';
+import {
+  classOf,
+  type EpisodeGroup,
+  type FaultClass,
+  type GroupedEpisode,
+  groupsOf,
+  type Round,
+} from './alike.ts';
 import { awaited, type EpisodeMetric, episodeMetrics, faultFree, wholeRun } from './episodes.ts';
 import { inWords, metricWords } from './metric-words.ts';
 import { meanParts, type Parts } from './phases.ts';
@@ -29,11 +37,10 @@ export interface Spread {
   readonly max: number;
   /** The number of episodes with a value. */
   readonly n: number;
-  /** The mean of the per-run means. Omitted in results of older versions. */
+  /** The mean of the per-run means. */
   readonly mean?: number;
   /**
-   * Half the width of the 95 % confidence interval of that mean. Omitted for a single run, and in
-   * results of older versions.
+   * Half the width of the 95 % confidence interval of that mean. Omitted for a single run.
    */
   readonly margin?: number;
   /**
@@ -43,14 +50,15 @@ export interface Spread {
   readonly isLowerBound?: true;
   /** In every episode, this latency was only the timeout of the requests. */
   readonly isTimeout?: true;
+  /**
+   * For downtime: the episodes in which the cluster was down until the healing. Omitted if none.
+   */
+  readonly downUntilHealed?: number;
   /** The mean by phase, message type or cause. Omitted unless every episode has them. */
   readonly parts?: Parts;
 }
 
-export interface ComparedMetric {
-  readonly fault: string;
-  /** The affected role, or the scheduled target if the role differed between systems. */
-  readonly role: string;
+export interface ComparedMetric extends FaultClass {
   readonly metric: EpisodeMetric;
   /** Marks the primary metric: one for the whole run, and one for each fault. */
   readonly isMain?: true;
@@ -59,7 +67,10 @@ export interface ComparedMetric {
    * and reported in its place.
    */
   readonly isSeparate?: true;
-  /** By system; null if none of its episodes had a value. */
+  /**
+   * By system: the mean, its confidence margin, and its `parts` if its phases or causes are known.
+   * It is null if none of the episodes had a value.
+   */
   readonly values: Readonly<Record<string, Spread | null>>;
   /**
    * By system: the episodes without a value. The awaited event did not occur before the next fault,
@@ -139,6 +150,8 @@ interface Row {
   /** Read or write downtime, whichever is longer, if they differ in this group. */
   readonly worse: EpisodeMetric | undefined;
   readonly metric: EpisodeMetric;
+  /** For a metric that restates the downtime: its row. */
+  readonly downtime?: Row;
 }
 
 /**
@@ -176,6 +189,9 @@ function spreadOf(row: Row, system: string, { harnessLimited = [] }: Unranked): 
   const means = [...runMeans(row, system).values()];
   const margin = marginOf(means);
   const timeouts = timeoutsOf(row, system);
+  const downUntilHealed = row.group.episodes.filter(
+    (one) => one.system === system && one.episode.isDownUntilHealed && row.metric === mainMetric,
+  ).length;
   const isLowerBound =
     timeouts > 0 ||
     (row.metric === 'throughput' && harnessLimited.includes(system)) ||
@@ -191,6 +207,7 @@ function spreadOf(row: Row, system: string, { harnessLimited = [] }: Unranked): 
     ...(margin !== undefined && { margin }),
     ...(isLowerBound && { isLowerBound }),
     ...(timeouts === values.length && { isTimeout: true }),
+    ...(downUntilHealed > 0 && { downUntilHealed }),
     ...partsOf(row, system),
   };
 }
@@ -245,9 +262,11 @@ function testPair(
 const isSeparate = ({ worse, metric }: Row): boolean =>
   worse !== undefined && accessMetrics.includes(metric);
 
-function familyOf(row: Row): keyof typeof levels {
+/** Undefined for a metric that restates the downtime. */
+function familyOf(row: Row): keyof typeof levels | undefined {
   const { group, metric } = row;
   if (metric === mainMetric || isSeparate(row)) return 'main';
+  if (row.downtime !== undefined) return undefined;
   return isHeadline({ fault: group.fault, metric }) ? 'headline' : 'other';
 }
 
@@ -263,12 +282,28 @@ function rankOf(row: Row): Omit<Hypothesis, 'runs'> {
   return { rank: isPrimary ? 'primary' : 'secondary', leastDeviation };
 }
 
+/** One row for each metric that some episode has a value for. */
+function rowsOf(group: EpisodeGroup): Row[] {
+  const worse = worseAccess(group);
+  const rows = episodeMetrics
+    .map((metric) => ({ group, worse, metric }))
+    .filter((row) => group.episodes.some((one) => measured(one, row.metric) !== undefined));
+  const downtime = rows.find(({ metric }) => metric === mainMetric);
+  const restates = ({ metric }: Row): boolean =>
+    metric === 'availability' || (worse === undefined && accessMetrics.includes(metric));
+  return rows.map((row) => (downtime && restates(row) ? { ...row, downtime } : row));
+}
+
 /** What is measured, but not ranked. */
 export interface Unranked {
   /** The systems with an invalid run. */
   readonly invalid?: readonly string[];
   /** The systems got different fractions of reads, which decide pooled latency and cost. */
   readonly isMixUnequal?: boolean;
+  /** A system may have served from memory what another had to replicate. */
+  readonly isWorkUnequal?: boolean;
+  /** Only some systems put their reads into the log. */
+  readonly areReadsUnequal?: boolean;
   /** The systems whose throughput and latency were those of a saturated harness or proxy. */
   readonly harnessLimited?: readonly string[];
   /** The host was saturated in every round. */
@@ -286,12 +321,7 @@ export function compareEpisodes(
   levelShare = 1,
 ): ComparedMetric[] {
   const systems = [...new Set(rounds.flatMap((round) => Object.keys(round)))];
-  const rows = groupsOf(rounds).flatMap((group) => {
-    const worse = worseAccess(group);
-    return episodeMetrics
-      .map((metric) => ({ group, worse, metric }))
-      .filter((row) => group.episodes.some((one) => measured(one, row.metric) !== undefined));
-  });
+  const rows = groupsOf(rounds).flatMap(rowsOf);
   // Sorted by name, so that the result does not depend on the order of the arguments.
   const pairs = systems
     .toSorted()
@@ -320,7 +350,6 @@ function comparedRow(
   pairTests: readonly PairTest[],
   unranked: Unranked,
 ): ComparedMetric {
-  const { fault, role } = row.group;
   const valid = systems.filter((system) => !unranked.invalid?.includes(system));
   const why = row.group.isAlike ? whyUnranked(row, valid, unranked) : undefined;
   const compared: RowVerdict =
@@ -328,8 +357,7 @@ function comparedRow(
       ? verdictOf(row, valid, pairTests)
       : { verdict: { kind: 'not-ranked', sentence: `Not ranked: ${why}.` } };
   return {
-    fault,
-    role,
+    ...classOf(row.group),
     metric: row.metric,
     ...(row.metric === mainMetric ? { isMain: true } : {}),
     ...(isSeparate(row) && { isSeparate: true }),
@@ -340,11 +368,23 @@ function comparedRow(
 }
 
 function whyUnranked(
-  { metric }: Row,
+  { metric, downtime }: Row,
   valid: readonly string[],
-  { invalid = [], isMixUnequal, harnessLimited = [], isHostSaturated }: Unranked,
+  unranked: Unranked,
 ): string | undefined {
+  const {
+    invalid = [],
+    isMixUnequal,
+    isWorkUnequal,
+    harnessLimited = [],
+    isHostSaturated,
+  } = unranked;
   if (invalid.length > 0 && valid.length < 2) return `invalid runs of ${invalid.join(', ')}`;
+  if (isWorkUnequal) return 'the systems may have done unequal work';
+  if (downtime !== undefined && metric !== 'availability')
+    return 'reads and writes had about the same downtime, which is tested once';
+  if (unranked.areReadsUnequal && /^(latency|throughput)|PerOp$/.test(metric))
+    return 'only some systems log their reads';
   if (harnessLimited.length > 0 && /^(latency|throughput)/.test(metric))
     return 'the harness was saturated';
   if (isHostSaturated && metric.startsWith('latency')) return 'the host was saturated';
@@ -372,13 +412,25 @@ function ranked(row: Row, systems: readonly string[]) {
     );
 }
 
-/** With more than two systems, compares the best with the worst. */
+/** The availability that one ms of downtime costs in these episodes. */
+function availabilityPerMs({ episodes }: EpisodeGroup): number {
+  const figures = episodes.map(({ episode }) => episode.figures);
+  const lostMs = meanOf(figures.map((one) => one.lostMs ?? 0));
+  return lostMs > 0 ? meanOf(figures.map((one) => 1 - (one.availability ?? 1))) / lostMs : 0;
+}
+
+/**
+ * With more than two systems, compares the best with the worst. Availability gets the verdict of
+ * the downtime, in its own unit.
+ */
 function verdictOf(
-  row: Row,
+  shown: Row,
   systems: readonly string[],
   pairTests: readonly PairTest[],
 ): RowVerdict {
-  if (!row.group.isAlike) return { verdict: unlike };
+  if (!shown.group.isAlike) return { verdict: unlike };
+  const row = shown.downtime ?? shown;
+  const scale = row === shown ? 1 : availabilityPerMs(row.group);
   const isShare = metricWords[row.metric].unit === 'share';
   const order = ranked(row, systems);
   const [best, worst] = [order[0], order.at(-1)];
@@ -396,11 +448,11 @@ function verdictOf(
     const sentence = 'Too few rounds to test this metric.';
     return { verdict: { kind: 'too-few', sentence } };
   }
-  const noise = critical * tested.standardError;
-  const by = Math.abs(tested.difference);
-  const losses = [best, worst].map(({ mean }) => (isShare ? 1 - mean : mean));
+  const noise = scale * critical * tested.standardError;
+  const by = scale * Math.abs(tested.difference);
+  const losses = [best, worst].map(({ mean }) => scale * (isShare ? 1 - mean : mean));
   const isCensored = missingOf(row, best.system) > 0 && awaited.some((name) => name === row.metric);
-  const write = (value: number): string => differenceInWords(row.metric, value);
+  const write = (value: number): string => differenceInWords(shown.metric, value);
   if (new Set(order.flatMap(({ means }) => means)).size === 1) {
     const sentence = 'No difference: identical in every run.';
     return { smallest: 0, verdict: { kind: 'within-noise', sentence } };
@@ -419,7 +471,7 @@ function verdictOf(
   if (timeoutsOf(row, best.system) > 0)
     return { verdict: { kind: 'not-ranked', sentence: 'Not ranked: requests timed out.' } };
   const difference = { by, from: by - noise, to: by + noise };
-  const { better } = metricWords[row.metric];
+  const { better } = metricWords[shown.metric];
   const sentence = `${best.system} was ${better} by ${write(by)} (${write(difference.from)} to ${write(difference.to)}).`;
   return {
     smallest,

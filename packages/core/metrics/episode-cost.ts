@@ -1,6 +1,7 @@
 /** The messages, bytes and fsyncs per successful operation in some spans of a run, and by cause. */
 
 import { withoutUndefined } from '../fields.ts';
+import { sum } from '../sum.ts';
 import type { CounterSample } from './cost.ts';
 import type { EpisodeEvidence, TimedCounters } from './episodes.ts';
 import type { Parts } from './phases.ts';
@@ -43,8 +44,6 @@ export function betweenSamples(samples: readonly TimedCounters[], span: Span): S
   const toNs = samples.findLast(({ timeNs }) => timeNs <= span.toNs)?.timeNs ?? -Infinity;
   return fromNs < toNs ? [{ fromNs, toNs }] : [];
 }
-
-const sum = (values: Iterable<number>): number => [...values].reduce((a, b) => a + b, 0);
 
 /** A sampled counter: its increase in a span, or NaN, and the times of its samples. */
 interface Counter {

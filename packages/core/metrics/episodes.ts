@@ -8,18 +8,20 @@
  */
 
 import type { History } from '../history/operation.ts';
-import type { Attempts } from './attempts.ts';
+import { type Attempts, accesses } from './attempts.ts';
 import { availability, downtimeSpans } from './availability.ts';
 import { blockedDowntimeMs } from './blocked.ts';
 import type { CounterSample } from './cost.ts';
 import { betweenSamples, costIn } from './episode-cost.ts';
 import { type Latency, latencyIn } from './episode-latency.ts';
-import { faultFigures } from './faults.ts';
-import { describeTargets } from './hits.ts';
+import { healingNsOf, injectionsIn } from './fault-windows.ts';
+import { type FaultWindow, faultFigures } from './faults.ts';
+import { describeTargets, nodesHitBy } from './hits.ts';
 import { impactsOf } from './impact.ts';
 import { leaderChanges } from './leaderships.ts';
 import { faultFreeSpans, measuredAttempts } from './outage-threshold.ts';
 import { downtimeByPhase, type Milestones, type Parts } from './phases.ts';
+import { isDownUntilEnd } from './service.ts';
 import { successesIn, throughputIn } from './throughput.ts';
 import type { TrafficBin } from './traffic.ts';
 import type { Availability, FaultImpact, Leadership } from './types.ts';
@@ -83,11 +85,17 @@ export type EpisodeFigures = Readonly<Partial<Record<EpisodeMetric, number | nul
 
 export type EpisodeParts = Readonly<Partial<Record<EpisodeMetric, Parts | undefined>>>;
 
+export type FaultParameters = Readonly<Record<string, unknown>>;
+
 export interface Episode {
   /** The kind of fault, or `whole run` for the run as one episode. */
   readonly fault: string;
   /** The affected role if it is known, otherwise the scheduled target. */
   readonly role: string;
+  /** The number of affected nodes. Omitted for a whole run. */
+  readonly nodesHit?: number;
+  /** The fault as it was scheduled, if the schedule is known. */
+  readonly parameters?: FaultParameters;
   /** The scheduled target. Omitted for a whole run. */
   readonly target?: string;
   /** Identifies the schedule entry across all runs of the schedule. Omitted for a whole run. */
@@ -97,6 +105,8 @@ export interface Episode {
   readonly figures: EpisodeFigures;
   /** Downtimes by phase, and costs by cause, as far as they are known. */
   readonly parts?: EpisodeParts;
+  /** A long outage of reads or of writes lasted until the healing began. */
+  readonly isDownUntilHealed?: true;
   /** The part of the downtime in which no client was free to notice a recovery, if any. */
   readonly blockedMs?: number;
   /**
@@ -157,7 +167,7 @@ const within = (timeNs: number, { fromNs, toNs }: Span): boolean =>
 export function episodesOf(evidence: EpisodeEvidence): Episode[] {
   const attempts = measuredAttempts(evidence);
   const view = { evidence, attempts };
-  const { workloadEndNs: endNs, nodes } = evidence;
+  const { workloadEndNs: endNs } = evidence;
   const whole = measuredSpan(attempts, evidence);
   const installed = evidence.faults
     .filter(({ outcome, startNs }) => outcome.kind === 'installed' && startNs < endNs)
@@ -173,6 +183,7 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
   });
   const historyEndNs = Math.max(endNs, evidence.history.at(-1)?.time ?? 0);
   const downtimeSpanOf = downtimeSpans(attempts, evidence);
+  const healing = untilHealed(view);
   let quietFromNs = whole.fromNs;
   const episodes = installed.map((fault, i): Episode => {
     const healedNs = Math.min(fault.endNs, endNs);
@@ -188,12 +199,7 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
     const first = inTime(figures[i]?.timeToFirstOkMs, fault.startNs, limitNs);
     const recovery = inTime(figures[i]?.recoveryMs, fault.endNs, limitNs);
     return {
-      fault: fault.kind,
-      role:
-        nodes === undefined ? fault.target : describeTargets(fault, evidence.leaderships, nodes),
-      target: fault.target,
-      firing: String(fault.index ?? i),
-      span: { startMs: fault.startNs / 1e6, endMs: fault.endNs / 1e6 },
+      ...identityOf(fault, i, evidence),
       figures: {
         ...clientFigures(view, span, impacts[i]?.availability),
         timeToFirstOkMs: first.ms,
@@ -204,11 +210,35 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
       },
       ...downtimeCauses(view, downtimeSpanOf.get(fault) ?? span),
       ...lowerBoundsOf(impacts[i]?.availability),
+      ...healing(fault),
       ...latency.marks,
       atLeast: censored(first, recovery, impacts[i]),
     };
   });
   return [wholeEpisode(view, whole), ...episodes];
+}
+
+/** What an episode says about its fault, which is the `i`th of its run. */
+const identityOf = (fault: FaultWindow, i: number, { nodes, leaderships }: EpisodeEvidence) => ({
+  fault: fault.kind,
+  role: nodes === undefined ? fault.target : describeTargets(fault, leaderships, nodes),
+  nodesHit: nodesHitBy(fault),
+  target: fault.target,
+  firing: String(fault.index ?? i),
+  span: { startMs: fault.startNs / 1e6, endMs: fault.endNs / 1e6 },
+});
+
+/** Returns a function that marks the faults under which the cluster was down until the healing. */
+function untilHealed({ evidence, attempts }: View) {
+  const injections = injectionsIn(evidence.history);
+  return (fault: FaultWindow): Pick<Episode, 'isDownUntilHealed'> => {
+    const held = { fromNs: fault.startNs, toNs: healingNsOf(fault, injections) };
+    const hadServed = (attempts.answerNs[0] ?? Infinity) < held.fromNs;
+    const isDown = accesses.some((access) =>
+      isDownUntilEnd([...attempts.outages(access).within(held)], held),
+    );
+    return hadServed && isDown ? { isDownUntilHealed: true } : {};
+  };
 }
 
 type Waited = ReturnType<typeof inTime>;

@@ -6,20 +6,21 @@
  *       injection   |--------- outage ---------|     |             healing
  *       begins      |--- until baseline throughput --|
  *
- * The outage is the longest wait (`waits.ts`) of reads or of writes, so the time that the harness
- * takes to inject the fault does not count. The caller applies the outage threshold, which all its
- * runs share. Clients of the failed node are excluded; in production they would use another node.
+ * The outage is the longest of the cluster (`service.ts`), as in a scorecard, so the time that the
+ * harness takes to inject the fault does not count. The caller applies the outage threshold, which
+ * all its runs share.
  */
 
 import type { History } from '../history/operation.ts';
-import { type Attempts, accesses, attemptsOf } from './attempts.ts';
+import { type Attempts, attemptsOf } from './attempts.ts';
 import { faultWindowsOf, injectionsIn } from './fault-windows.ts';
 import { type FaultWindow, hitBy } from './faults.ts';
 import { firstAtLeast } from './gaps.ts';
 import { describeTargets } from './hits.ts';
 import { outcomeCodes } from './outcome-codes.ts';
+import { lengthMs, serviceIn } from './service.ts';
 import type { Leadership } from './types.ts';
-import { Outages, type Requests, type Span } from './waits.ts';
+import { type Span, shortestOutageMs } from './waits.ts';
 
 /**
  * The bin width for counting responses. In narrower bins, a system that responds in batches would
@@ -40,14 +41,16 @@ const longestNs = 60e9;
  * Whether both bins from `fromNs` on reach baseline throughput. `perSecond` is the offered rate.
  */
 export const isAtBaseline = (
-  answered: (fromNs: number, toNs: number) => number,
+  answerNs: Float64Array,
   fromNs: number,
   perSecond: number,
   spanMs: number,
 ): boolean =>
   [0, 1].every((span) => {
     const startNs = fromNs + span * spanMs * 1e6;
-    return answered(startNs, startNs + spanMs * 1e6) >= (usualShare * perSecond * spanMs) / 1000;
+    const answered =
+      firstAtLeast(answerNs, startNs + spanMs * 1e6) - firstAtLeast(answerNs, startNs);
+    return answered >= (usualShare * perSecond * spanMs) / 1000;
   });
 
 export interface FailoverTest {
@@ -112,18 +115,12 @@ function failoverOf(
 ): Failover {
   const spanMs = binWidthMs(outageThresholdMs);
   const hit = new Set(hitBy(fault).map((node) => attempts.nodeNames.indexOf(node)));
-  const byAccess = accesses.map((access) =>
-    attempts.requests(
-      (at) => attempts.accessOf(at) === access && !hit.has(attempts.node[at] as number),
-    ),
-  );
-  const outage = longestWait(byAccess, span, spanMs);
-  const all = Float64Array.from(byAccess.flatMap(({ answerNs }) => [...answerNs])).sort();
-  const answered = (fromNs: number, toNs: number): number =>
-    firstAtLeast(all, toNs) - firstAtLeast(all, fromNs);
+  const limits = { rate, thresholdMs: outageThresholdMs ?? shortestOutageMs, shortestMs: 0 };
+  const outage = longestOf(serviceIn(attempts, span, limits).outages, span, spanMs);
+  const all = attempts.requests((at) => !hit.has(attempts.node[at] as number)).answerNs;
   const perSecond = rate * (1 - hit.size / nodes);
   const usualNs = all.find(
-    (ns) => ns >= outage.toNs && ns < span.toNs && isAtBaseline(answered, ns, perSecond, spanMs),
+    (ns) => ns >= outage.toNs && ns < span.toNs && isAtBaseline(all, ns, perSecond, spanMs),
   );
   const isOver = outage.toNs < span.toNs;
   return {
@@ -135,16 +132,13 @@ function failoverOf(
 }
 
 /** A short wait that the healing interrupts is ignored: it is an ordinary pending request. */
-function longestWait(byAccess: readonly Requests[], span: Span, spanMs: number): Span {
-  let longest: Span = { fromNs: span.fromNs, toNs: span.fromNs };
-  for (const requests of byAccess) {
-    for (const { fromNs, toNs } of new Outages(requests, 0).within(span)) {
-      const counts = toNs < span.toNs || toNs - fromNs > spanMs * 1e6;
-      if (counts && toNs - fromNs > longest.toNs - longest.fromNs) longest = { fromNs, toNs };
-    }
-  }
-  return longest;
-}
+const longestOf = (waits: readonly Span[], span: Span, spanMs: number): Span =>
+  waits
+    .filter((wait) => wait.toNs < span.toNs || lengthMs(wait) > spanMs)
+    .reduce((a, b) => (lengthMs(b) > lengthMs(a) ? b : a), {
+      fromNs: span.fromNs,
+      toNs: span.fromNs,
+    });
 
 /** Covers the requests that were pending at any time in the span. */
 function seenByClients(

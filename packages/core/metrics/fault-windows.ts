@@ -13,6 +13,7 @@ import { isObservation } from '../observation.ts';
 import type { AffectedLinks, PlayedFault } from './connectivity.ts';
 import type { FaultWindow, StrikeWindow } from './faults.ts';
 import type { FaultFigures } from './types.ts';
+import type { Span } from './waits.ts';
 
 const healing = 'heal-';
 
@@ -158,6 +159,27 @@ export function injectionsIn(
     else own.healingNs = op.time;
   }
   return found;
+}
+
+/** When the healing of a fault began. On real processes, that is well before it is confirmed. */
+export const healingNsOf = (
+  { index, endNs }: FaultWindow,
+  injections: ReturnType<typeof injectionsIn>,
+): number => Math.min(endNs, injections.get(index)?.healingNs ?? endNs);
+
+/** From the start of each healing that leaves no fault in effect, until the next injection. */
+export function healedSpans(history: History): Span[] {
+  const injections = injectionsIn(history);
+  const faults = faultWindowsOf(history)
+    .filter(({ outcome }) => outcome.kind === 'installed')
+    .map((one) => ({ fromNs: one.begunNs ?? one.startNs, toNs: healingNsOf(one, injections) }))
+    .sort((a, b) => a.fromNs - b.fromNs);
+  let fromNs = 0;
+  return faults.flatMap((fault, i) => {
+    fromNs = Math.max(fromNs, fault.toNs);
+    const toNs = faults[i + 1]?.fromNs ?? Infinity;
+    return fromNs < toNs ? { fromNs, toNs } : [];
+  });
 }
 
 function affectedIn(injection: unknown): { readonly affected?: AffectedLinks } {

@@ -46,7 +46,7 @@ export interface FaultWindow {
   /** When it had been healed, or the end of the history if it never was. */
   readonly endNs: number;
   readonly outcome: FaultFigures['outcome'];
-  /** What it reached. Omitted in older runs, and by custom faults that do not say. */
+  /** The nodes that the fault reached, if it has recorded them. */
   readonly observation?: Observation;
   readonly strikes?: readonly StrikeWindow[];
   readonly parameters?: unknown;

@@ -50,6 +50,8 @@ export function describeTargets(
   return `${name}${hit.isInTurn ? ' in turn' : ''}${hit.isCutOff ? ' cut off' : ''}`;
 }
 
+export const nodesHitBy = (fault: FaultWindow): number => hitOf(fault, []).count;
+
 function nameOf({ count, hasLeader }: Hit, target: string, nodes: number): string {
   if (count === nodes) return 'all';
   if (hasLeader === undefined) return target;

@@ -21,12 +21,12 @@ interface Commit {
 const byTime = (a: { timeNs: number }, b: { timeNs: number }): number => a.timeNs - b.timeNs;
 
 /** Each kind of event has its own maximum, because a log and a message may count differently. */
-function advances(commits: readonly Commit[]): number[] {
+function advances(commits: readonly Commit[]): Commit[] {
   const highest = new Map<string, number>();
-  return commits.toSorted(byTime).flatMap(({ timeNs, ev, index }) => {
-    if (index <= (highest.get(ev) ?? 0)) return [];
+  return commits.toSorted(byTime).filter(({ ev, index }) => {
+    if (index <= (highest.get(ev) ?? 0)) return false;
     highest.set(ev, index);
-    return timeNs;
+    return true;
   });
 }
 
@@ -35,7 +35,7 @@ export async function readMilestones(
   folder: string,
   nodes: readonly string[],
   originNs: number,
-): Promise<Pick<Milestones, 'campaigns' | 'commitsNs'>> {
+): Promise<Pick<Milestones, 'campaigns' | 'commitsNs' | 'commitIndices'>> {
   const campaigns: Campaigned[] = [];
   const commits: Commit[] = [];
   for (const node of nodes) {
@@ -51,5 +51,10 @@ export async function readMilestones(
       else if (!Number.isNaN(index)) commits.push({ timeNs, ev, index });
     });
   }
-  return { campaigns: campaigns.sort(byTime), commitsNs: advances(commits) };
+  const firsts = advances(commits);
+  return {
+    campaigns: campaigns.sort(byTime),
+    commitsNs: firsts.map(({ timeNs }) => timeNs),
+    commitIndices: firsts.map(({ index }) => index),
+  };
 }

@@ -131,8 +131,10 @@ export function permutationTest(
   level: number,
 ): PermutationTest {
   const runs = Array.from({ length: figures[0]?.length ?? 0 }, (_, i) => i);
+  // A figure needs two values on each side, and most of a campaign's rare faults have fewer.
+  const testable = figures.filter((one) => one.filter((value) => !Number.isNaN(value)).length >= 4);
   const nullDistribution = Float64Array.from(
-    Array.from(ordersOf(runs, firstCount), (order) => largest(figures, order, firstCount)),
+    Array.from(ordersOf(runs, firstCount), (order) => largest(testable, order, firstCount)),
   ).sort();
   const chanceOf = (statistic: number): number => {
     // The sum of the same values in another order differs by rounding.

@@ -12,9 +12,18 @@ import type { Outages, Span } from './waits.ts';
 /**
  * `other` is the outages in which no leader was elected, and `quorum` the downtime without a
  * quorum. That is separate because some systems campaign during it and others wait, and neither
- * shortens it.
+ * shortens it. `healed` is the outages that began after a healing, as when a restarted node takes
+ * the leadership back: they are no part of the failover.
  */
-export const phases = ['detection', 'election', 'commit', 'return', 'other', 'quorum'] as const;
+export const phases = [
+  'detection',
+  'election',
+  'commit',
+  'return',
+  'other',
+  'quorum',
+  'healed',
+] as const;
 export type Phase = (typeof phases)[number];
 
 /** The shares of a figure by name, in its unit. They add up to it. */
@@ -32,7 +41,11 @@ export interface Milestones {
   readonly campaigns: readonly Campaigned[];
   /** When a node first committed or applied an index that no node had before. */
   readonly commitsNs: readonly number[];
+  /** The index at each of those times. */
+  readonly commitIndices?: readonly number[];
   readonly quorumLosses: readonly Span[];
+  /** From the start of a healing until the next injection, if no other fault is in effect. */
+  readonly healed?: readonly Span[];
 }
 
 /**
@@ -48,8 +61,9 @@ const startNsOf = (leadership: Leadership | undefined): number =>
 
 /** The end of each phase of an outage. The last leader that it elects is the one that counts. */
 function endsOf(outage: Span, milestones: Milestones): readonly (readonly [Phase, number])[] {
-  const { leaderships, campaigns, commitsNs } = milestones;
+  const { leaderships, campaigns, commitsNs, healed = [] } = milestones;
   const { fromNs, toNs } = outage;
+  if (healed.some((span) => span.fromNs <= fromNs && toNs <= span.toNs)) return [['healed', toNs]];
   const last = leaderships.findLastIndex((one) => startNsOf(one) <= toNs);
   const electedNs = startNsOf(leaderships[last]);
   if (electedNs < fromNs) return [['other', toNs]];
@@ -88,7 +102,7 @@ export function downtimeByPhase(
   milestones: Milestones,
 ): Parts | undefined {
   if (!showsPhases(milestones)) return undefined;
-  const ms = { detection: 0, election: 0, commit: 0, return: 0, other: 0, quorum: 0 };
+  const ms = { detection: 0, election: 0, commit: 0, return: 0, other: 0, quorum: 0, healed: 0 };
   // Whole outages, because the next fault may begin in the middle of a failover.
   for (const outage of outages.within(always)) {
     let fromNs = Math.max(outage.fromNs, span.fromNs);

@@ -38,8 +38,6 @@ export interface ProgressOptions {
    * Whether to also find stalls of only the reads or only the writes, at any time. Default: false.
    */
   readonly separatesWrites?: boolean;
-  /** @deprecated Has no effect: nothing is required under partial connectivity. */
-  readonly withstandsNeighbours?: boolean;
 }
 
 /** For a network with almost no loss. */

@@ -9,7 +9,7 @@ export interface Quantiles {
   readonly p99: number;
   readonly p999: number;
   readonly max: number;
-  /** The sample size. Omitted in results of older versions. */
+  /** The sample size. */
   readonly count?: number;
 }
 
@@ -18,7 +18,7 @@ export interface Uptime {
   /** The fraction of the time that was not downtime. */
   readonly fraction: number;
   readonly longestOutageMs: number;
-  /** Total downtime. Omitted in results of older versions. */
+  /** Total downtime. */
   readonly lostMs?: number;
   /**
    * An outage outlasted the workload, so the true downtime and the longest outage may be longer.
@@ -47,7 +47,7 @@ export interface Availability extends Uptime {
    */
   readonly isWindowSet?: true;
   /**
-   * Of read-only operations alone. Omitted if there were none, and in results of older versions.
+   * Of read-only operations alone. Omitted if there were none.
    */
   readonly reads?: Uptime;
   /** Of all other operations alone; omitted likewise. */
@@ -135,7 +135,7 @@ export interface FaultFigures extends FaultImpact {
     | { readonly kind: 'installed' }
     | { readonly kind: 'skipped' | 'aborted'; readonly reason: string }
     | { readonly kind: 'failed'; readonly error: string };
-  /** What it reached. Omitted in older runs, and by custom faults that do not say. */
+  /** The nodes that the fault reached, if it has recorded them. */
   readonly observation?: Observation;
   /**
    * From the start of the fault to the first response to an operation invoked after it. Null if

@@ -3,19 +3,20 @@
  */
 
 import type { History } from '../history/operation.ts';
-import { faultWindowsOf } from './fault-windows.ts';
+import { faultWindowsOf, healingNsOf, injectionsIn } from './fault-windows.ts';
 import type { FaultWindow } from './faults.ts';
 import { isReadOnly } from './read-only.ts';
 
 export interface WriteDowntime extends FaultWindow {
   readonly downtimeMs: number;
+  readonly healingNs: number;
   /** Whether any write had succeeded before the fault. */
   readonly hadWritten: boolean;
 }
 
 /**
  * For each fault, the time until a write that was sent after it succeeded; infinite if none did
- * before the heal.
+ * before the healing began.
  */
 export function writeDowntimes(history: History): WriteDowntime[] {
   const sentNs = new Map<unknown, number>();
@@ -24,12 +25,19 @@ export function writeDowntimes(history: History): WriteDowntime[] {
     if (op.type === 'invoke') sentNs.set(op.process, op.time);
     return op.type === 'ok' ? [{ fromNs: sentNs.get(op.process) ?? 0, untilNs: op.time }] : [];
   });
+  const injections = injectionsIn(history);
   return faultWindowsOf(history)
     .filter(({ outcome }) => outcome.kind === 'installed')
     .map((window) => {
-      const { startNs, endNs } = window;
-      const first = writes.find(({ fromNs, untilNs }) => fromNs > startNs && untilNs < endNs);
+      const { startNs } = window;
+      const healingNs = healingNsOf(window, injections);
+      const first = writes.find(({ fromNs, untilNs }) => fromNs > startNs && untilNs < healingNs);
       const hadWritten = writes.some(({ untilNs }) => untilNs < startNs);
-      return { ...window, hadWritten, downtimeMs: ((first?.untilNs ?? Infinity) - startNs) / 1e6 };
+      return {
+        ...window,
+        healingNs,
+        hadWritten,
+        downtimeMs: ((first?.untilNs ?? Infinity) - startNs) / 1e6,
+      };
     });
 }

@@ -1,5 +1,5 @@
 /**
- * Compiles clock.c to built.ts, and preload.c to built-preload.ts:
+ * Compiles clock.c to built.ts, and the library for LD_PRELOAD to built-preload.ts:
  * `node packages/process-clock/blob/build.ts`. Needs gcc and binutils, on x86-64 Linux.
  */
 
@@ -20,7 +20,7 @@ export interface Built {
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
 const flags = [
-  '-std=c11',
+  '-std=c23',
   '-Wall',
   '-Wextra',
   '-Werror',
@@ -43,6 +43,11 @@ const run = (command: string, ...args: readonly string[]): string =>
 
 export const compilerHere = (): string => run('gcc', '--version').split('\n')[0] ?? '';
 
+function symbolsOf(...args: readonly string[]): Built['symbols'] {
+  const lines = [...run('nm', ...args).matchAll(/^([0-9a-f]+) [TDB] (\w+)$/gim)];
+  return Object.fromEntries(lines.map(([, at = '', name = '']) => [name, Number.parseInt(at, 16)]));
+}
+
 /** Compiles clock.c. Throws when a tool is missing or fails. */
 export function build(): Built {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-blob-'));
@@ -53,21 +58,14 @@ export function build(): Built {
     run('gcc', ...flags, '-c', here('clock.c'), '-o', object);
     run('ld', '--no-warn-rwx-segments', '-T', here('clock.ld'), object, '-o', linked);
     run('objcopy', '-O', 'binary', '-j', '.blob', linked, flat);
-    const symbols = [...run('nm', linked).matchAll(/^([0-9a-f]+) [TD] (\w+)$/gim)].map(
-      ([, at = '', name = '']) => [name, Number.parseInt(at, 16)] as const,
-    );
-    return {
-      compiler: compilerHere(),
-      code: readFileSync(flat),
-      symbols: Object.fromEntries(symbols),
-    };
+    return { compiler: compilerHere(), code: readFileSync(flat), symbols: symbolsOf(linked) };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
 const libraryFlags = [
-  '-std=gnu11',
+  '-std=gnu23',
   '-Wall',
   '-Wextra',
   '-Werror',
@@ -79,28 +77,42 @@ const libraryFlags = [
   '-nostdlib',
   '-s',
   '-Wl,--build-id=none,-z,noseparate-code,-z,norelro',
+  // The library's own calls must not pass through another preloaded library again.
+  '-Wl,-Bsymbolic',
   // glibc before 2.34 has dlsym there.
   '-Wl,--no-as-needed,-l:libdl.so.2',
 ];
 
-/** Compiles preload.c. Throws when gcc is missing or fails. */
-export function buildPreload(): Buffer {
+/** Compiles the library for LD_PRELOAD. Throws when a tool is missing or fails. */
+export function buildPreload(): Built {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-blob-'));
   try {
     const library = join(folder, 'preload.so');
-    run('gcc', ...libraryFlags, here('preload.c'), '-o', library);
-    return readFileSync(library);
+    run(
+      'gcc',
+      ...libraryFlags,
+      ...['preload.c', 'deadlines.c', 'timeouts.c'].map(here),
+      '-o',
+      library,
+    );
+    return {
+      compiler: compilerHere(),
+      code: readFileSync(library),
+      symbols: symbolsOf('-D', library),
+    };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-function renderPreload(code: Buffer): string {
+function renderPreload({ compiler, code, symbols }: Built): string {
   const lines = code.toString('base64').match(/.{1,90}/g) ?? [];
   return `/** The shared library that build.ts makes of preload.c; not to be edited. */
 
 export const preloadLibrary = {
-  compiler: '${compilerHere()}',
+  compiler: '${compiler}',
+  /** The offset of \`process_clock_counters\` from the start of the loaded library. */
+  counters: ${symbols['process_clock_counters']},
   code: Buffer.from(
     [
 ${lines.map((line) => `      '${line}',`).join('\n')}

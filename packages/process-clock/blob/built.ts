@@ -1,27 +1,27 @@
 /** Machine code made of clock.c by build.ts; not to be edited. */
 
 export const blob = {
-  compiler: 'gcc (Debian 12.2.0-14+deb12u1) 12.2.0',
+  compiler: 'x86_64-conda-linux-gnu-gcc (conda-forge gcc 16.2.0-7) 16.2.0',
   /** Offsets, in bytes: what takes the place of each function of the vDSO. */
   entries: {
-    clock_gettime: 251,
-    gettimeofday: 369,
-    time: 445,
+    clock_gettime: 234,
+    gettimeofday: 353,
+    time: 433,
   },
   /** Offset of the state, which is at the end. */
-  state: 512,
+  state: 480,
   code: Buffer.from(
     [
-      'g+cBSGP2TI0F8wEAAEiJ0EiNDD9IAfFIweEFTAHBTItJCEwpyHkGSItRGOsESItRIEgB/0j36kgB90jB5wVJAfhID6',
-      'zQIEmLSBBIAcjDSIPsGEGJ+EGJ8bjkAAAASInmSInXDwVMaRQkAMqaO0wDVCQIQQ+2+ESJzkyJ0uh/////SIPEGEwp',
-      '0MNTSInTSIP+BnQ7fxhIg/4EdEVIg/4FdCJIhfZ0HUj/znQj60lIg/4HdC1Ig/4LdT1AD7b/MdIx9usrQA+2/0iJ2j',
-      'H26wxAD7b/SInavgEAAABb6SD///9AD7b/ugEAAAC+AQAAAOhb////SAHDSInYW8NBVUFUQbzkAAAAVUhj71NIifNR',
-      'RIot6wAAAEyJ4EiJ70iJ3g8FSIXAdURIaRMAypo7QQ+2/UgDUwhIie7oTf///4oVvgAAAEQ46nXHuQDKmjtImUj3+U',
-      'iF0nkKSP/ISIHCAMqaO0iJUwhIiQMxwFpbXUFcQV3DU0iJ+0iD7BBIhfZ0DrhgAAAAMf8PBUiFwHUrSIXbdCRIieYx',
-      '/+hg////SIsEJLnoAwAASIkDSItEJAhImUj3+UiJQwgxwEiDxBBbw1NIifu/BQAAAEiD7BBIieboKf///0iF20iLBC',
-      'R0A0iJA0iDxBBbww8fQABmLg8fhAAAAAAAZi4PH4QAAAAAAA8fQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
+      'g+cBSInQSI0N0wEAAIn2SI0UP0gB8kjB4gVIAcpIK0IISIXAeQZIi1IY6wRIi1IgSPfqSAH/SAH3SMHnBUgPrNAgSA',
+      'NEORDDSIPsGEGJ+UGJ8rjkAAAASInmSInXDwVMaQQkAMqaO0wDRCQIQQ+2+USJ1kyJwuiF////SIPEGEwpwMNTSInT',
+      'SIP+B38jSIX2eFO4AQAAAInxSNPgqJB1L6hCdRyoIXQ9QA+2/zH26xlIg/4LdS9AD7b/MdIx9usdQA+2/74BAAAAW+',
+      'kx////QA+2/7oBAAAAvgEAAADoZv///0gBw0iJ2FvDQVVBVFVIY+9TSInzUUSKLeIAAAC45AAAAEiJ70iJ3g8FSIXA',
+      'dUlIaRMAypo7QQ+2/UgDUwhIie7oXP///0Q4LbIAAAB1x7kAypo7SJlI9/lIhdJIjUj/SA9JyEiNggDKmjtID0nCSI',
+      'kLSIlDCDHAWltdQVxBXcNTSIn7SIPsEEiF9nQOuGAAAAAx/w8FSIXAdS9Ihdt1BDHA6yZIieYx/+hb////SIsEJLno',
+      'AwAASIkDSItEJAhImUj3+UiJQwjr1kiDxBBbw1NIifu/BQAAAEiD7BBIieboJP///0iLBCRIhdt0A0iJA0iDxBBbww',
+      '8fhAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
       'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
-      'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
+      'AAAAAAAAAAAA==',
     ].join(''),
     'base64',
   ),

@@ -6,28 +6,12 @@
  * build.ts turns this into built.ts.
  */
 
+#include "state.h"
+
 typedef long i64;
 typedef unsigned char u8;
 struct timespec { i64 seconds, nanoseconds; };
 struct timeval { i64 seconds, microseconds; };
-
-/*
- * A clock as a piecewise linear function of true time, in ns. It reads `shown` at `since`, with
- * slope `rate_before` / 2^32 before that and `rate` / 2^32 after, so a rate change is continuous.
- */
-struct line { i64 since, shown, rate_before, rate; };
-
-enum { wall, monotonic };
-
-/*
- * Double-buffered: readers use lines[sequence & 1]. The writer fills the other, then increments
- * `sequence`.
- */
-struct state {
-  volatile u8 sequence;
-  u8 unused[7];
-  volatile struct line lines[2][2];
-};
 
 __attribute__((section(".state"), visibility("hidden"))) struct state state;
 
@@ -65,16 +49,16 @@ static __attribute__((noinline)) i64 shown(u8 sequence, i64 id, i64 now) {
   switch (id) {
     case realtime:
     case realtime_coarse:
-      return shown_at(sequence, wall, now);
+      return shown_at(sequence, wall_line, now);
     case monotonic_true:
     case monotonic_coarse:
-      return shown_at(sequence, monotonic, now);
+      return shown_at(sequence, monotonic_line, now);
     /* These advance with one of the clocks above, from a different epoch. */
     case tai:
-      return now + error_of(sequence, wall, realtime);
+      return now + error_of(sequence, wall_line, realtime);
     case raw:
     case boottime:
-      return now + error_of(sequence, monotonic, monotonic_true);
+      return now + error_of(sequence, monotonic_line, monotonic_true);
     default:
       return now;
   }

@@ -23,7 +23,9 @@ static long get_random(long at, u64 size, int flags) {
   return size;
 }
 
-static bool is_program_range(u64 at, u64 size) { return at <= ADDRESS_SHIM && size <= ADDRESS_SHIM - at; }
+static bool is_program_range(u64 at, u64 size) {
+  return (at >= ADDRESS_PROGRAM || size == 0) && at <= ADDRESS_SHIM && size <= ADDRESS_SHIM - at;
+}
 
 static long advise(long at, long size, int advice) {
   if (!is_program_range(at, size)) return -ENOMEM;
@@ -63,12 +65,15 @@ long local_call(long number, const long *a) {
   return result == NOT_HANDLED ? arch_call(number, a) : result;
 }
 
-static bool has_found_nothing(long number, long result) {
+/* A closed connection counts, because a handler that ignores its errors never blocks again. */
+static bool has_found_nothing(long number, long fd, long result) {
   switch (number) {
   case SYS_poll: case SYS_ppoll: case SYS_select: case SYS_pselect6: case SYS_wait4:
   case SYS_epoll_wait: case SYS_epoll_pwait: case SYS_epoll_pwait2:
     return result == 0;
-  default: return result == -EAGAIN;
+  case SYS_read: case SYS_readv: case SYS_recvfrom: case SYS_recvmsg:
+    return result == -EAGAIN || (result == 0 && has_hint(fd, HINT_IS_TCP));
+  default: return result == -EAGAIN || result == -EPIPE;
   }
 }
 
@@ -90,7 +95,7 @@ long system_call(long number) {
      */
     if (result > 0) current->throttles = 0;
   }
-  if (current->state != READY || !has_found_nothing(number, result)) return result;
+  if (current->state != READY || !has_found_nothing(number, args[0], result)) return result;
   SHARED->polls += EMPTY_CALL_POLLS;
   /* Unlike epoll, these notice a signal even with a timeout of zero. */
   return (number == SYS_ppoll || number == SYS_pselect6) && due_signals(current) ? -EINTR : result;

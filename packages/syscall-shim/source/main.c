@@ -31,7 +31,7 @@ __attribute__((used)) _Noreturn void start(const long *stack) {
   REAL(munmap, 0, ADDRESS_SHIM);
   install_trap_handler();
   open_first_channel();
-  if (!map_vdso() || !prepare_launcher(stack) || REAL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV) < 0 || !install_filter()) REAL(exit_group, 1);
+  if (!map_vdso() || REAL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV) < 0 || !prepare_launcher(stack) || !install_filter()) REAL(exit_group, 1);
   run_commands();
   continue_program();
 }

@@ -11,6 +11,7 @@
 #include "shim.h"
 
 #define READ_BYTES_MAX (1L << 30)
+#define ROBUST_LIST_HEAD_BYTES 24
 #define HINTS(fd) SHARED->hints[(unsigned)(fd)]
 /* Only for a descriptor that has a hint. */
 #define FORECAST(fd, word) forecasts[(unsigned)(fd)][FORECAST_##word]
@@ -29,6 +30,10 @@ static long learned_options;
 
 /* It changes only with the uptime. */
 static struct sysinfo system_info;
+
+/* A thread's start asks for these, and the simulator has responded alike for each. */
+static bool lacks_clone3, has_set_affinity;
+static long default_affinity;
 
 void set_forecast(long fd, const int *words) {
   for (int i = 0; i < FORECAST_WORDS; i++) forecasts[fd][i] = words[i];
@@ -179,6 +184,12 @@ static long predict_getsockopt(const long *a) {
 
 static bool is_file_offset(long fd, u64 offset) { return has_hint(fd, HINT_IS_FILE) && offset < LIMIT_PREDICTED_OFFSET; }
 
+/* The first thread may have inherited another affinity through an exec. */
+static bool has_default_affinity(const long *a) {
+  bool is_own = (int)a[0] == 0 || (int)a[0] == current->tid;
+  return is_own && current->tid != current->process->pid && !has_set_affinity && (unsigned)a[1] > 0 && a[1] % 8 == 0;
+}
+
 long predict(long number, const long *a) {
   switch (number) {
   case SYS_read: return predict_read(number, a, 0);
@@ -203,6 +214,10 @@ long predict(long number, const long *a) {
   case SYS_epoll_ctl: return predict_epoll_ctl(a);
   case SYS_setsockopt: return predict_setsockopt(a);
   case SYS_getsockopt: return predict_getsockopt(a);
+  case SYS_clone3: return lacks_clone3 ? -ENOSYS : NOT_HANDLED;
+  case SYS_set_robust_list: return a[1] == ROBUST_LIST_HEAD_BYTES && queue(number, a, 0, 0, 0) ? 0 : NOT_HANDLED;
+  case SYS_sched_getaffinity:
+    return default_affinity && has_default_affinity(a) && STORE(a[2], default_affinity) ? (long)sizeof(long) : NOT_HANDLED;
   case SYS_sysinfo: return SHARED->now < system_info.uptime * SECOND && STORE(a[0], system_info) ? 0 : NOT_HANDLED;
   default: return NOT_HANDLED;
   }
@@ -220,6 +235,9 @@ bool will_block(long number, const long *a) {
 
 /* Called with the simulator's response. */
 void learn(long number, const long *a, long result) {
+  if (number == SYS_clone3) lacks_clone3 = result == -ENOSYS;
+  if (number == SYS_sched_setaffinity) has_set_affinity = true;
+  if (number == SYS_sched_getaffinity && result == sizeof(long) && has_default_affinity(a)) LOAD(default_affinity, a[2]);
   if (result != 0) return;
   if (number == SYS_sysinfo) LOAD(system_info, a[0]);
   u64 key = number == SYS_setsockopt ? option_key(a) : 0;

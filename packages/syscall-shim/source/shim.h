@@ -87,6 +87,8 @@ void prepare_first_thread(void);
 /* The program makes memory executable that the simulator has not patched. */
 void note_generated_code(void);
 void note_round_trip(void);
+/* The running thread has trapped at a system call, which may then be rewritten. */
+void count_trap(long number);
 void save_thread(int signal, ucontext_t *context);
 _Noreturn void resume(const long *registers, const struct fpu *fpu);
 void load_thread_pointer(long value);
@@ -242,6 +244,8 @@ long call_at_stop(long number, const long *args);
 u64 read_counter(void);
 void install_trap_handler(void);
 _Noreturn void continue_program(void);
+/* Call it once the running thread has been saved. */
+_Noreturn void serve_trap(int signal, const siginfo_t *info, bool is_step);
 
 /* filter.c */
 bool install_filter(void);

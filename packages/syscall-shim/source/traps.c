@@ -45,10 +45,25 @@ _Noreturn void continue_program(void) {
   return_to_program();
 }
 
+_Noreturn void serve_trap(int signal, const siginfo_t *info, bool is_step) {
+  if (signal == SIGVTALRM) report(EVENT_BUSY_LOOP, 0, 0);
+  if (signal == SIGSYS) stop_if_output(info->si_syscall);
+  if (signal == SIGSYS && info->si_arch == SECCOMP_ARCH && try_quiet_call(info->si_syscall)) return_to_program();
+  if (is_protection_fault(info) && emulate_quietly()) return_to_program();
+
+  /* The vDSO has passed its own scheduling point. */
+  if (signal != SIGSYS || info->si_syscall != SYS_reschedule) pass_scheduling_point(TRAP_NS);
+  if (is_step) stall_spinning_thread();
+  else handle_trap(signal, info);
+  continue_program();
+}
+
 static void on_signal(int signal, siginfo_t *info, ucontext_t *context) {
   long *registers = REGISTERS(context);
   if (registers[REG_PC] >> 32 == ADDRESS_SHIM >> 32) {
     if (signal == SIGVTALRM) return;
+    /* The search for a spin has stepped into a rewritten call. */
+    if (signal == SIGTRAP) return set_stepping(registers, FPU(context), false);
     if (registers[REG_PC] < (long)try_copy_access || registers[REG_PC] >= (long)try_copy_failure) REAL(exit_group, 1);
     registers[REG_PC] = (long)try_copy_failure;
     return;
@@ -61,16 +76,8 @@ static void on_signal(int signal, siginfo_t *info, ucontext_t *context) {
   }
   if (is_step && !has_proved_spin(context)) return;
   save_thread(signal, context);
-  if (signal == SIGVTALRM) report(EVENT_BUSY_LOOP, 0, 0);
-  if (signal == SIGSYS) stop_if_output(info->si_syscall);
-  if (signal == SIGSYS && info->si_arch == SECCOMP_ARCH && try_quiet_call(info->si_syscall)) return_to_program();
-  if (is_protection_fault(info) && emulate_quietly()) return_to_program();
-
-  /* The vDSO has passed its own scheduling point. */
-  if (signal != SIGSYS || info->si_syscall != SYS_reschedule) pass_scheduling_point(TRAP_NS);
-  if (is_step) stall_spinning_thread();
-  else handle_trap(signal, info);
-  continue_program();
+  if (signal == SIGSYS) count_trap(info->si_syscall);
+  serve_trap(signal, info, is_step);
 }
 
 /* No signal is ever blocked, so the handler can leave without restoring a mask. */

@@ -5,18 +5,20 @@
 
 import { wholeRun } from '#packages/core/metrics/episodes';
 import { thresholdNote } from '../../kit/availability-text.ts';
+import { rangeText } from '../../kit/viewer/address.ts';
+import { below } from '../../kit/viewer/below.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
 import { causeTables, faultNotes, phaseTable } from '../cause-rows.ts';
 import { stoppingNote } from '../findings.ts';
 import { regionHead, regionRows } from '../regions.ts';
 import {
-  accessNotes,
   availabilityInWords,
   capital,
   costName,
   costRows,
   downtimeDifferences,
+  downtimeNotes,
   downtimeRows,
   episodeRows,
   estimateInWords,
@@ -32,6 +34,9 @@ import {
 } from '../text.ts';
 import type { CompareReportData, TitledMetric } from '../types.ts';
 import { drawBar, phaseKeys } from './bars.ts';
+
+/** A link to a fault shows this much of the run before and after it. */
+const aroundMs = 2000;
 
 const estimate = (
   data: CompareReportData,
@@ -50,7 +55,30 @@ const differences = (all: readonly TitledMetric[], row: TitledMetric): HTMLEleme
 
 /** A line for each system, in the same order in every cell of a row. */
 const lines = (systems: readonly string[], line: (system: string) => Child[]): HTMLElement =>
-  h('div', { class: 'lines' }, ...systems.map((system) => h('div', {}, ...line(system))));
+  h(
+    'div',
+    { class: 'lines' },
+    ...systems.map((system, at) =>
+      h('div', { class: `system-${at}`, 'data-system': system }, ...line(system)),
+    ),
+  );
+
+/** A system's name, as a link to its first run with the row's fault, zoomed to that fault. */
+function runLink({ systems, rounds }: CompareReportData, row: TitledMetric, system: string): Child {
+  const own = rounds.flatMap(({ runs }) => runs.filter((run) => run.system === system));
+  const [hit] = own.flatMap((run) =>
+    run.faults
+      .filter(({ kind, outcome }) => kind === row.fault && outcome.kind === 'installed')
+      .sort((a, b) => Number(row.role.includes(b.target)) - Number(row.role.includes(a.target)))
+      .map((fault) => ({ run, fault })),
+  );
+  const run = hit?.run ?? own[0];
+  if (run === undefined) return systemName(systems, system);
+  const time =
+    hit && `#time=${rangeText(hit.fault.startMs - aroundMs, hit.fault.endMs + aroundMs)}`;
+  const link = { href: below(run.report) + (time ?? ''), title: 'The report of one of these runs' };
+  return h('a', link, systemName(systems, system));
+}
 
 export function faultTable(data: CompareReportData): HTMLElement {
   const { systems, table: all } = data;
@@ -78,9 +106,9 @@ export function faultTable(data: CompareReportData): HTMLElement {
             {},
             row.fault === wholeRun ? h('b', {}, 'The whole run') : capital(row.title),
             ...differences(all, row),
-            ...accessNotes(all, row, systems).map((text) => h('small', {}, text)),
+            ...downtimeNotes(all, row, systems).map((text) => h('small', {}, text)),
           ),
-          lines(systems, (system) => [systemName(systems, system)]),
+          lines(systems, (system) => [runLink(data, row, system)]),
           lines(systems, (system) => [
             drawBar(ifDowntime(row)?.values[system], most),
             estimate(data, ifDowntime(row), system),

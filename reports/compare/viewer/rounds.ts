@@ -100,7 +100,7 @@ export function compareRounds(data: CompareReportData, shared: Shared): HTMLElem
     h(
       'p',
       { class: 'note' },
-      `${data.isSameSchedule ? 'The same faults, at the same times, in all systems' : 'Each run has its own fault schedule'}; shaded from start to healing. All charts share the time axis and the scale.`,
+      `${data.isSameSchedule ? 'All systems have one fault schedule' : 'Each run has its own fault schedule'}; shaded from start to healing. All charts share the time axis and the scale.`,
     ),
     h(
       'div',

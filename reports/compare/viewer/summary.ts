@@ -6,7 +6,7 @@ import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { fact } from '../../kit/viewer/summary.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
 import { differingSettings, otherDifferences } from '../findings.ts';
-import { consistencyInWords } from '../text.ts';
+import { consistencyInWords, faultsInWords } from '../text.ts';
 import type { ComparedRun, CompareReportData } from '../types.ts';
 
 const isValid = ({ valid, exitCode }: ComparedRun): boolean => valid === true && exitCode === 0;
@@ -41,7 +41,7 @@ export function compareSummary(data: CompareReportData): HTMLElement {
       { class: 'brand' },
       h('b', {}, 'Dissent'),
       data.isSameSchedule
-        ? ` ${data.workload} workload, same faults for every system; ${size}; ${data.network}`
+        ? ` ${data.workload} workload, ${faultsInWords(data)}; ${size}; ${data.network}`
         : ` stored runs with different fault schedules; ${size}; ${data.network}`,
     ),
     h(

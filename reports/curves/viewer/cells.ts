@@ -4,6 +4,7 @@ import { drawBar } from '../../compare/viewer/bars.ts';
 import { plain } from '../../kit/text.ts';
 import { copyable } from '../../kit/viewer/copyable.ts';
 import { type Child, h } from '../../kit/viewer/dom.ts';
+import { evidenceBlock } from '../../kit/viewer/evidence-block.ts';
 import type { Card, Cell } from '../sheet.ts';
 
 /** Relative, whatever the path contains. `..` is allowed: shards may be in sibling folders. */
@@ -30,11 +31,12 @@ export function cellOf(cell: Cell): Child {
     : element;
 }
 
-export const cardOf = ({ title, look, lines, command }: Card): HTMLElement =>
+export const cardOf = ({ title, look, evidence = [], lines, command }: Card): HTMLElement =>
   h(
     'div',
     { class: look ? `card card-${look}` : 'card' },
     h('h3', {}, plain(title)),
+    evidenceBlock(evidence),
     ...lines.map((line) => h('p', {}, cellOf(line))),
     command === undefined ? null : copyable(command),
   );

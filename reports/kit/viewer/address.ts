@@ -10,15 +10,23 @@ const quietMs = 120;
 const written = (): URLSearchParams => new URLSearchParams(location.hash.slice(1));
 
 /** Changes that are not in the URL yet. */
-const changes = new Map<string, string | undefined>();
+interface Pending {
+  /** The fragment that they change. If the reader has opened another since, they are obsolete. */
+  readonly fragment: string;
+  readonly changes: Map<string, string | undefined>;
+}
 
-function write(): void {
+let pending: Pending | undefined;
+
+function write(batch: Pending): void {
+  if (batch !== pending) return;
+  pending = undefined;
+  if (batch.fragment !== location.hash) return;
   const parts = written();
-  for (const [name, value] of changes) {
+  for (const [name, value] of batch.changes) {
     if (value === undefined) parts.delete(name);
     else parts.set(name, value);
   }
-  changes.clear();
   replaceFragment(parts.toString());
 }
 
@@ -28,13 +36,17 @@ function write(): void {
  */
 export function replaceFragment(text: string): void {
   const [page = ''] = location.href.split('#');
-  history.replaceState(null, '', text === '' ? page : `${page}#${text}`);
+  history.replaceState(history.state, '', text === '' ? page : `${page}#${text}`);
 }
 
 /** Sets a parameter of the fragment; undefined removes it. */
 export function setHashParam(name: string, value: string | undefined): void {
-  if (changes.size === 0) setTimeout(write, quietMs);
-  changes.set(name, value);
+  if (pending?.fragment !== location.hash) {
+    const batch: Pending = { fragment: location.hash, changes: new Map() };
+    pending = batch;
+    setTimeout(() => write(batch), quietMs);
+  }
+  pending.changes.set(name, value);
 }
 
 /** The current value of a parameter. */

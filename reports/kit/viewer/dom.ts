@@ -44,7 +44,7 @@ export interface TableColumn {
 
 /**
  * A table with a caption for screen readers. Rows may be marked. It scrolls horizontally on a
- * narrow page.
+ * narrow page. Each cell carries its column's name, for styles that stack the cells instead.
  */
 export function table(
   caption: string,
@@ -59,7 +59,9 @@ export function table(
     h(
       'tr',
       mark === undefined ? {} : { class: mark },
-      ...cells.map((cell, at) => h('td', kind(at), cell)),
+      ...cells.map((cell, at) =>
+        h('td', { ...kind(at), 'data-head': heads[at]?.textContent ?? '' }, cell),
+      ),
     ),
   );
   return h(

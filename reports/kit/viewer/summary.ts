@@ -4,6 +4,7 @@ import { hadEffect } from '#packages/core/metrics/coverage';
 import { stallsLabel } from '#packages/core/stall-marks';
 import type { ReportData, VerdictKind } from '../../run/types.ts';
 import { downtimeText, loadText, readsAndWrites, runThresholdText } from '../availability-text.ts';
+import { showsAvailability } from '../fault-name.ts';
 import { hasLeaders } from '../leaders.ts';
 import { outcomeCounts } from '../outcomes.ts';
 import { worldInWords } from '../setup-text.ts';
@@ -81,6 +82,7 @@ function availabilityFigures({ results, workloadEndMs }: ReportData): HTMLElemen
   const [fromMs, toMs] = harm?.betweenMs ?? [liveness?.fromMs ?? 0, liveness?.toMs ?? 0];
   if (results.failure?.by === 'liveness' && toMs > Math.max(fromMs, workloadEndMs))
     return [figure(`≥ ${duration(toMs - fromMs)}`, 'stalled', 'until the test gave up')];
+  if (!showsAvailability(results)) return [];
   return [
     figure(
       percent(availability.fraction),
@@ -160,12 +162,15 @@ export function facts({ results, test, durationMs, cause }: ReportData): HTMLEle
   return list;
 }
 
-export const summary = (data: ReportData): HTMLElement =>
+/** The name of the run, with a link to the comparison or campaign to which it belongs. */
+export const brand = ({ test: { name, partOf } }: ReportData): HTMLElement =>
   h(
-    'header',
-    {},
-    h('p', { class: 'brand' }, h('b', {}, 'Dissent'), ' ', data.test.name),
-    verdict(data),
-    figures(data),
-    facts(data),
+    'p',
+    { class: 'brand' },
+    h('b', {}, 'Dissent'),
+    ` ${name}`,
+    ...(partOf ? [', a run of ', h('a', { href: partOf.report }, `this ${partOf.title}`)] : []),
   );
+
+export const summary = (data: ReportData): HTMLElement =>
+  h('header', {}, brand(data), verdict(data), figures(data), facts(data));

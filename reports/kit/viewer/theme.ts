@@ -46,14 +46,8 @@ export function readTheme(): Theme {
 export function onThemeChange(changed: () => void): void {
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', changed);
   matchMedia('print').addEventListener('change', changed);
-  addEventListener('beforeprint', () => {
-    document.documentElement.classList.add('paper');
-    changed();
-  });
-  addEventListener('afterprint', () => {
-    document.documentElement.classList.remove('paper');
-    changed();
-  });
+  addEventListener('beforeprint', changed);
+  addEventListener('afterprint', changed);
 }
 
 /** The font of all canvases, at a size in px. */

@@ -8,6 +8,8 @@ export interface TimeView {
   readonly cursorMs: number | null;
   /** Where the page's time cursor is, if it has one. */
   markMs: number | null;
+  /** A page with a time cursor sets this, so that its sections can move the cursor. */
+  moveCursor?: (atMs: number) => void;
   readonly zoomed: boolean;
   /** Shows [from, to], clamped to the run and to a minimum width. */
   show(fromMs: number, toMs: number): void;

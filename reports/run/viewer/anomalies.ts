@@ -35,6 +35,7 @@ function timelineButton(
   const button = h('button', { type: 'button', class: 'quiet' }, 'Show on the timeline');
   button.addEventListener('click', () => {
     view.show(from - around, to + around);
+    view.moveCursor?.(scene.toMs);
     reveal(document.getElementById('timeline'));
   });
   return [button];

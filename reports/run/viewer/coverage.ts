@@ -16,7 +16,7 @@ const titles: Readonly<Record<(typeof hitRoles)[number], string>> = {
 const some = (count: number | undefined): Child =>
   count === undefined || count === 0 ? '–' : h('b', {}, String(count));
 
-/** Null for a run without faults, and for results of older versions. */
+/** Returns null if the results record no faults. */
 export function coverageTable({ results }: ReportData): HTMLElement | null {
   const { coverage } = results;
   if (coverage === undefined || coverage.kinds.length === 0) return null;

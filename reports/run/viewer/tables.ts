@@ -2,7 +2,7 @@
 
 import type { FaultFigures, SuccessShares } from '#packages/core/metrics/types';
 import { downtimeText, readsAndWrites } from '../../kit/availability-text.ts';
-import { parametersOf, recoveryOf } from '../../kit/fault-name.ts';
+import { parametersOf, recoveryOf, showsOutages } from '../../kit/fault-name.ts';
 import { latencyTable } from '../../kit/latency-table.ts';
 import { hasLeaders } from '../../kit/leaders.ts';
 import { regionLatencyTable } from '../../kit/region-text.ts';
@@ -39,6 +39,7 @@ function showButton({ number, fault }: NumberedFault, view: TimeView): HTMLEleme
   button.addEventListener('click', () => {
     const around = Math.max(200, (fault.endMs - fault.startMs) * 0.35);
     view.show(fault.startMs - around, fault.endMs + (fault.recoveryMs ?? 0) + around);
+    view.moveCursor?.(fault.startMs);
     reveal(document.getElementById('timeline'));
   });
   return button;
@@ -62,8 +63,10 @@ function sharesCell({ success, byOperation = {} }: FaultFigures): Child {
   return h('span', { title, class: 'whole' }, `${sharesInWords(success)} %`);
 }
 
-const recoveryCell = (fault: FaultFigures): Child =>
-  fault.recoveryMs === null ? h('b', {}, 'never') : recoveryOf(fault);
+function recoveryCell(fault: FaultFigures, results: ReportData['results']): Child {
+  const text = recoveryOf(fault, results);
+  return fault.recoveryMs === null && showsOutages(results) ? h('b', {}, text) : text;
+}
 
 const downtimeCell = ({ lostMs = null, availability }: FaultFigures): Child =>
   h(
@@ -75,11 +78,13 @@ const downtimeCell = ({ lostMs = null, availability }: FaultFigures): Child =>
     ),
   );
 
-function faultCells(one: NumberedFault, view: TimeView): Child[] {
+function faultCells(one: NumberedFault, results: ReportData['results'], view: TimeView): Child[] {
   const { number, fault, words } = one;
   const measured = fault.outcome.kind === 'installed';
-  const asked = [`${fault.kind} on ${fault.target}`, parametersOf(fault)].filter(
-    (note) => note !== '',
+  // The sentence names the affected nodes, and a second list would look like another fault.
+  const isRole = !fault.target.split(',').every((name) => fault.resolved.includes(name));
+  const asked = [fault.kind, isRole ? `target ${fault.target}` : '', parametersOf(fault)].filter(
+    Boolean,
   );
   const notes = [asked.join(', '), outcomeOf(fault)].filter((note) => note !== '');
   const kind = h('span', {}, h('b', {}, words), ...notes.map((note) => h('small', {}, note)));
@@ -92,7 +97,7 @@ function faultCells(one: NumberedFault, view: TimeView): Child[] {
     measured ? duration(fault.timeToFirstOkMs) : '',
     measured ? downtimeText(fault.unavailableMs, fault.availability) : '',
     measured ? downtimeCell(fault) : '',
-    measured ? recoveryCell(fault) : '',
+    measured ? recoveryCell(fault, results) : '',
     measured ? awaitedCell(fault.degradedMs) : '',
     measured ? awaitedCell(fault.catchUpMs) : '',
     measured ? sharesCell(fault) : '',
@@ -162,37 +167,37 @@ export function faultsSection(
     section.append(h('p', {}, 'No fault was planned.'));
     return section;
   }
-  section.append(h('div', {}, faultsTable(faults.slice(0, faultsMax), view)));
+  section.append(h('div', {}, faultsTable(faults.slice(0, faultsMax), data.results, view)));
   const left = faults.length - faultsMax;
-  if (left > 0) section.append(allButton(section, faults, left, view));
+  if (left > 0)
+    section.append(allButton(section, left, () => faultsTable(faults, data.results, view)));
   section.append(coverageTable(data) ?? '');
   return section;
 }
 
-const faultsTable = (faults: readonly NumberedFault[], view: TimeView): HTMLElement =>
+const faultsTable = (
+  faults: readonly NumberedFault[],
+  results: ReportData['results'],
+  view: TimeView,
+): HTMLElement =>
   table(
     'Every scheduled fault and its impact on clients',
     faultColumns,
     faults.map((one) => ({
-      cells: faultCells(one, view),
+      cells: faultCells(one, results, view),
       ...(one.fault.outcome.kind === 'installed' ? {} : { mark: 'inactive' }),
     })),
   );
 
 /** Replaces the first rows with all faults. */
-function allButton(
-  section: HTMLElement,
-  faults: readonly NumberedFault[],
-  left: number,
-  view: TimeView,
-): HTMLElement {
+function allButton(section: HTMLElement, left: number, wholeTable: () => HTMLElement): HTMLElement {
   const button = h(
     'button',
     { type: 'button', class: 'quiet' },
     `Show ${plural(left, 'more fault')}`,
   );
   button.addEventListener('click', () => {
-    section.querySelector('.scroll')?.replaceWith(faultsTable(faults, view));
+    section.querySelector('.scroll')?.replaceWith(wholeTable());
     button.remove();
   });
   return button;

@@ -20,6 +20,7 @@ const textOf = (row: TimedRow): string =>
     row.workload,
     row.figures,
     row.reason,
+    ...row.signatures,
     ...Object.values(facets).flatMap((of) => of(row)),
   ]
     .join(' ')

@@ -3,15 +3,15 @@
 import { loadJson } from '../../kit/viewer/load.ts';
 import { showPage } from '../../kit/viewer/show-page.ts';
 import type { StorePageData } from '../types.ts';
+import { bugsSection } from './bugs.ts';
 import { entriesSection, unrecognizedSection } from './entries.ts';
-import { findingsSection } from './findings.ts';
 import { storeHeader, storeHelp } from './top.ts';
 import { trendsSection } from './trends.ts';
 
 const page = (data: StorePageData): readonly HTMLElement[] =>
   [
     storeHeader(data),
-    findingsSection(data),
+    bugsSection(data),
     trendsSection(data),
     entriesSection(data),
     unrecognizedSection(data),

@@ -1,9 +1,10 @@
 /** The top of the page: what happened in the latest night, and what ran last. */
 
+import { bugCounts } from '../../bugs/text.ts';
 import { grouped, listed } from '../../kit/text.ts';
 import { h } from '../../kit/viewer/dom.ts';
 import { howToRead } from '../../kit/viewer/help.ts';
-import { countOf, latestNight, storeSentence, storeWord } from '../text.ts';
+import { latestNight, storeSentence, storeWord } from '../text.ts';
 import type { StorePageData, TimedRow } from '../types.ts';
 import { kindWords, reportLink, verdictBadge } from './row-words.ts';
 
@@ -23,6 +24,7 @@ const lastLine = (row: TimedRow, data: StorePageData): HTMLElement =>
 export function storeHeader(data: StorePageData): HTMLElement {
   const { tone, word } = storeWord(data);
   const { runs, failed } = latestNight(data);
+  const { open, fixed, known } = bugCounts(data.bugs);
   const [last] = data.rows;
   return h(
     'header',
@@ -43,9 +45,9 @@ export function storeHeader(data: StorePageData): HTMLElement {
       { class: 'figures' },
       figure(runs, 'tests in the latest night'),
       figure(failed, 'of them failed'),
-      figure(countOf(data, 'new', 'back'), 'new failures'),
-      figure(countOf(data, 'known'), 'known ones'),
-      figure(countOf(data, 'gone'), 'gone since'),
+      figure(open, open === 1 ? 'open bug' : 'open bugs'),
+      figure(fixed, 'fixed'),
+      figure(known, 'known'),
       figure(data.rows.length, 'entries in all'),
     ),
   );
@@ -54,14 +56,16 @@ export function storeHeader(data: StorePageData): HTMLElement {
 export const storeHelp = (): HTMLElement =>
   howToRead([
     ['night', 'From 18:00 to 18:00, with the date of its end.'],
-    ['test', 'A run, a hunt, or a limit of a failover measurement, that finished.'],
+    ['test', 'A run, a seed of a hunt, or an objective of a failover measurement.'],
     [
-      'fingerprint',
-      'Failures are grouped by signature (the anomaly or the crash message), system and options, regardless of seed, nodes and values.',
+      'bug',
+      'The failures of one system that have one cause, regardless of seed, nodes and values. It is open until it is fixed, known or gone.',
     ],
     ['new', 'First seen in the latest night of this store.'],
+    ['fixed', 'A campaign has replayed its repros, and all passed.'],
+    ['known', 'An entry of the known failures mutes it.'],
     [
       'gone',
-      'Each test that showed it last has passed since, on later nights, at least as often as it ran in that one. A failure whose tests did not run is not gone.',
+      'It has no repro that campaigns replay, and each test that showed it last has passed on later nights at least as often as it ran in that one.',
     ],
   ]);

@@ -21,7 +21,7 @@ interface Metric {
 const metrics: readonly Metric[] = [
   {
     head: 'failed tests',
-    title: 'Runs and hunts that found a failure, of those that finished',
+    title: 'The tests that failed, of those that ran',
     value: ({ failed, runs }) => failed / runs,
     words: ({ failed, runs }) => `${failed} of ${runs} failed`,
     least: 0.1,

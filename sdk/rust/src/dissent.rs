@@ -5,15 +5,15 @@
 #[path = "dissent_trace.rs"]
 mod trace;
 
-use serde::{de::DeserializeOwned, Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 pub use serde_json::Value;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
-use std::io::{stdin, stdout, BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader, Write, stdin, stdout};
 use std::os::fd::AsFd;
-use std::panic::{catch_unwind, set_hook, AssertUnwindSafe, Location};
+use std::panic::{AssertUnwindSafe, Location, catch_unwind, set_hook};
 use std::sync::{LazyLock, Mutex};
 use std::time::Duration;
 
@@ -61,8 +61,6 @@ pub struct Io {
     role: (String, u64),
     pub(crate) pending: BTreeSet<u64>,
     pub(crate) effects: Vec<String>,
-    /// Whether Dissent accepts the effect `timer`.
-    pub(crate) has_timers: bool,
     /// Whether it belongs to one of the program's own clients.
     pub(crate) is_client: bool,
     /// The time of the outstanding `wake` input.
@@ -367,7 +365,9 @@ pub(crate) fn calling_place() -> Option<String> {
         "dissent_tokio",
     ];
     lines.windows(2).find_map(|frame| {
+        // Generic arguments may name the glue, and closures belong to their function.
         let function = frame[0].split_once(": ")?.1;
+        let function = function.split("::<").next()?.split("::{").next()?;
         let package = function
             .split_once("::")?
             .0
@@ -386,10 +386,7 @@ pub(crate) fn calling_place() -> Option<String> {
             .strip_prefix("at ")
             .and_then(|path| path.rsplit('/').next());
         let line = line.map(|line| format!(" ({line})")).unwrap_or_default();
-        Some(format!(
-            " at {}{line}",
-            function.replace("::{{closure}}", "")
-        ))
+        Some(format!(" at {function}{line}"))
     })
 }
 
@@ -446,7 +443,6 @@ struct Input<'a> {
     records: Vec<Value>,
     options: Value,
     seed: u64,
-    timers: bool,
     client: bool,
 }
 
@@ -599,7 +595,6 @@ fn step<N: Node>(
                 name: input.node.into(),
                 now,
                 seed: seed << 32,
-                has_timers: input.timers,
                 is_client: input.client,
                 traced: std::env::var_os("DISSENT_TRACE").map(|_| trace::Fields::new()),
                 ..Io::default()

@@ -1,7 +1,7 @@
 //! The inputs and calls of an async node, on tokio or on threads. It needs no edits.
 #![allow(dead_code)]
 
-use crate::dissent::{unsupported, Io, Request, Value};
+use crate::dissent::{Io, Request, Value, unsupported};
 use serde::Serialize;
 use std::{cell::Cell, collections::BTreeMap, fmt};
 

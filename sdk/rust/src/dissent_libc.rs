@@ -1,6 +1,6 @@
 //! Gives the thread of a node its own clocks and random numbers, and detects I/O that would bypass
 //! Dissent, by defining symbols of the C library. Other threads get the originals. It needs no edits.
-#![allow(dead_code)]
+#![allow(dead_code, unsafe_op_in_unsafe_fn)]
 
 use crate::dissent::{self, unsupported};
 use std::cell::Cell;
@@ -79,7 +79,7 @@ pub fn refuse(what: &str, text: &str) {
     }
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 unsafe extern "C" fn socket(domain: i32, kind: i32, protocol: i32) -> i32 {
     refuse("socket", "std::net or tokio::net");
     let original: unsafe extern "C" fn(i32, i32, i32) -> i32 =
@@ -110,7 +110,7 @@ mod symbols {
     }
 
     /// For `Instant` and `SystemTime`.
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     unsafe extern "C" fn clock_gettime(id: c_int, time: *mut timespec) -> c_int {
         if !IN_NODE.get() {
             return original!(clock_gettime(id, time));
@@ -131,13 +131,13 @@ mod symbols {
     }
 
     /// For `HashMap` and rand 0.9.
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     unsafe extern "C" fn getrandom(bytes: *mut u8, length: usize, flags: c_uint) -> isize {
         syscall(libc::SYS_getrandom, bytes as _, length, flags as _, 0, 0, 0) as isize
     }
 
     /// For rand 0.8, which bypasses `getrandom`, and for the waits of std and parking_lot.
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     unsafe extern "C" fn syscall(
         number: c_long,
         a: usize,
@@ -216,7 +216,7 @@ mod symbols {
     }
 
     /// With its features for I/O or signals, tokio waits here. A node gets no events.
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     unsafe extern "C" fn epoll_wait(
         poll: c_int,
         events: usize,
@@ -232,7 +232,7 @@ mod symbols {
         0
     }
 
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     unsafe extern "C" fn epoll_ctl(
         poll: c_int,
         operation: c_int,
@@ -246,7 +246,7 @@ mod symbols {
     }
 
     /// Accepts a node's signal handler without installing it, so that signals still end the process.
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     unsafe extern "C" fn sigaction(signal: c_int, action: usize, previous: usize) -> c_int {
         // std's handler for these must be able to remove itself.
         let is_fault = [libc::SIGSEGV, libc::SIGBUS].contains(&signal);
@@ -258,7 +258,7 @@ mod symbols {
         original!(sigaction(signal, action, previous))
     }
 
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     unsafe extern "C" fn open64(path: *const c_char, flags: c_int, mode: c_uint) -> c_int {
         if flags & libc::O_ACCMODE != libc::O_RDONLY {
             let name = std::ffi::CStr::from_ptr(path).to_string_lossy();
@@ -269,7 +269,7 @@ mod symbols {
         original!(open64(path, flags, mode))
     }
 
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     unsafe extern "C" fn pthread_create(
         thread: usize,
         attributes: usize,

@@ -8,7 +8,7 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
 use std::path::PathBuf;
-use std::sync::{mpsc, Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, mpsc};
 use std::time::{Duration, Instant};
 use std::{env, error, fmt, thread};
 
@@ -227,9 +227,11 @@ impl Replica {
     pub fn serve(&self, propose: impl Fn(String) -> Proposal + Sync) -> ! {
         let listener = TcpListener::bind(self.client_address).expect("cannot listen for clients");
         let propose = &propose;
-        thread::scope(|scope| loop {
-            if let Ok((stream, _)) = listener.accept() {
-                scope.spawn(move || self.serve_client(&Arc::new(stream), propose));
+        thread::scope(|scope| {
+            loop {
+                if let Ok((stream, _)) = listener.accept() {
+                    scope.spawn(move || self.serve_client(&Arc::new(stream), propose));
+                }
             }
         })
     }
@@ -468,8 +470,8 @@ fn integers_of(command: &str) -> Result<Vec<u32>, String> {
         .request as u32
         % 2048;
     bytes.push(0);
-    let integer = |(pair, i): (&[u8], u32)| {
-        (tag << 20) | (i << 14) | (u32::from(pair[0]) << 7) | u32::from(pair[1])
+    let integer = |(&[high, low], i): (&[u8; 2], u32)| {
+        (tag << 20) | (i << 14) | (u32::from(high) << 7) | u32::from(low)
     };
-    Ok(bytes.chunks_exact(2).zip(0..).map(integer).collect())
+    Ok(bytes.as_chunks().0.iter().zip(0..).map(integer).collect())
 }

@@ -5,17 +5,17 @@
 #![allow(dead_code)]
 
 use crate::dissent::{
-    decode, encode, parse, print_line, refuse, unsupported, Io, Request, Start, Value, OUTPUT,
+    Io, OUTPUT, Request, Start, Value, decode, encode, parse, print_line, refuse, unsupported,
 };
-use crate::dissent_calls::{exclusively, is_envelope, Calls};
 pub use crate::dissent_calls::{Caller, Input, Timeout};
+use crate::dissent_calls::{Calls, exclusively, is_envelope};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::hash::{BuildHasher, RandomState};
-use std::io::{stdin, Read, Write};
-use std::sync::{mpsc, LazyLock, Mutex};
+use std::io::{Read, Write, stdin};
+use std::sync::{LazyLock, Mutex, mpsc};
 use std::time::{Duration, UNIX_EPOCH};
 use std::{env, mem, panic, path::PathBuf, process, thread};
 
@@ -34,8 +34,11 @@ static DISK: Mutex<Option<Disk>> = Mutex::new(None);
 
 /// Takes stdout before `main`, which may print before it calls `serve`.
 #[used]
-#[cfg_attr(target_vendor = "apple", link_section = "__DATA,__mod_init_func")]
-#[cfg_attr(not(target_vendor = "apple"), link_section = ".init_array")]
+#[cfg_attr(
+    target_vendor = "apple",
+    unsafe(link_section = "__DATA,__mod_init_func")
+)]
+#[cfg_attr(not(target_vendor = "apple"), unsafe(link_section = ".init_array"))]
 static BEFORE_MAIN: extern "C" fn() = {
     extern "C" fn take_stdout() {
         LazyLock::force(&OUTPUT);
@@ -145,9 +148,12 @@ impl Disk {
 }
 
 /// Replaces the C library's, because such traffic would bypass every partition.
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn socket(_domain: i32, _kind: i32, _protocol: i32) -> i32 {
-    unsupported("socket", "it needs the glue's `send` or `call`, or a test as a server, since it opened its own socket")
+    unsupported(
+        "socket",
+        "it needs the glue's `send` or `call`, or a test as a server, since it opened its own socket",
+    )
 }
 
 fn respond_to(message: &Value, mut body: Value) {

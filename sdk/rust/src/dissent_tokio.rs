@@ -3,12 +3,12 @@
 //! `HashMap` and `rand` keep their seeds in the thread. Only one thread runs at a time.
 #![allow(dead_code)]
 
-use crate::dissent::{self, encode, Io, Node, Request, Start, Value};
-use crate::dissent_calls::{exclusively, Calls};
+use crate::dissent::{self, Io, Node, Request, Start, Value, encode};
 pub use crate::dissent_calls::{Caller, Input, Timeout};
+use crate::dissent_calls::{Calls, exclusively};
 use crate::dissent_libc as os;
 use serde::Serialize;
-use std::sync::{mpsc as sync_mpsc, Arc, Once};
+use std::sync::{Arc, Once, mpsc as sync_mpsc};
 use std::{
     cell::{Cell, RefCell},
     collections::VecDeque,
@@ -19,7 +19,7 @@ use std::{
     time::Duration,
 };
 use tokio::runtime::{Builder, RngSeed, Runtime}; // It needs RUSTFLAGS="--cfg tokio_unstable".
-use tokio::sync::{mpsc, oneshot, Notify};
+use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::time::{self, Instant};
 
 pub type Inputs = mpsc::UnboundedReceiver<Input>;
@@ -288,12 +288,7 @@ fn run<F>(
         let elapsed = Duration::from_millis(
             (lent.now - last_ms.replace(lent.now).unwrap_or(lent.now)).max(0) as u64,
         );
-        let has_timers = lent.has_timers;
-        os::set_time_of_day(
-            lent.now,
-            if has_timers { offset } else { Duration::ZERO },
-            elapsed,
-        );
+        os::set_time_of_day(lent.now, offset, elapsed);
         quiet = if events.is_empty() {
             quiet + elapsed
         } else {
@@ -308,11 +303,11 @@ fn run<F>(
                 .filter_map(input_of)
                 .for_each(|input| drop(sender.send(input)));
             idle.notified().await;
-            if has_timers && os::HAS_SYMBOLS {
+            if os::HAS_SYMBOLS {
                 return next_timer(&idle).await;
             }
             // Otherwise, the node wakes 1, 2, 4 and so on milliseconds after its last event.
-            has_timers.then_some(quiet)
+            Some(quiet)
         });
         os::IN_TASKS.set(false);
         if let Some(text) = FIRST_PANIC.take() {

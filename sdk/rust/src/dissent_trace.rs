@@ -1,6 +1,6 @@
 //! The places and the state of a traced node: see docs/source-lines.md. It needs no edits.
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::backtrace::Backtrace;
 use std::collections::{BTreeMap, VecDeque};
 use std::ffi::c_void;

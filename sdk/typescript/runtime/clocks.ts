@@ -2,7 +2,6 @@
 
 import { current, type EventLoop } from './event-loop.ts';
 import { builtin, define, original, overlay, patch, type Virtuals } from './patch.ts';
-import { isOldTest } from './revision.ts';
 import { type UserTiming, userTiming, userTimingNames } from './user-timing.ts';
 
 function virtualDate(): DateConstructor {
@@ -92,8 +91,7 @@ export function installClocks(): void {
       return [Math.floor(ms / 1000), (ms % 1000) * 1e6];
     },
   });
-  if (!isOldTest)
-    patch(builtin('node:os'), { uptime: (loop) => loop.readUptime('os.uptime') / 1000 });
+  patch(builtin('node:os'), { uptime: (loop) => loop.readUptime('os.uptime') / 1000 });
   define(process, {
     hrtime: overlay(process.hrtime, {
       bigint: (loop) => BigInt(loop.readUptime('process.hrtime')) * 1_000_000n,

@@ -39,8 +39,6 @@ export class EventLoop {
   readonly originMs: number;
   readonly entropy: () => number;
   readonly #io: IO;
-  /** False in the stored tests of releases without `wake`, whose executions must stay the same. */
-  readonly #hasTimers: boolean;
   /** The uptime that corresponds to `now`. */
   #targetMs = 0;
   #lastNow: number;
@@ -52,10 +50,9 @@ export class EventLoop {
   #failure: { readonly error: unknown } | undefined;
   #isUnsupported = false;
 
-  constructor(io: IO, hasTimers: boolean, seed: number) {
+  constructor(io: IO, seed: number) {
     this.entropy = entropyOf(seed, io.name, io.now);
     this.#io = io;
-    this.#hasTimers = hasTimers;
     this.#lastNow = io.now;
     this.originMs = epochMs + io.now;
   }
@@ -103,7 +100,6 @@ export class EventLoop {
   /** The last step of a batch. It asks Dissent to wake the node at its next timer. */
   async flush(task?: Task): Promise<void> {
     await this.step(task);
-    if (!this.#hasTimers) return;
     const at = Math.ceil(this.#lastNow + (this.#nextTimer()?.dueMs ?? Infinity) - this.#targetMs);
     if (at >= this.#wakeAt) return;
     this.#wakeAt = at;
@@ -139,10 +135,8 @@ export class EventLoop {
       if (timer === undefined || timer.dueMs >= this.#targetMs + 1) return;
       this.uptimeMs = Math.max(this.uptimeMs, timer.dueMs);
       const { depth = 0 } = timer.timing;
-      const start = (): void => this.#start(() => timer.fire(), depth);
       // Outside a promise callback, the timer's own ticks precede its promises, as in Node.
-      if (this.#hasTimers) process.nextTick(start);
-      else start();
+      process.nextTick(() => this.#start(() => timer.fire(), depth));
       await this.#settle(Math.max(depth, fired) % realChainMax === 0 ? realTimeout : realImmediate);
     }
   }

@@ -11,7 +11,6 @@ import {
   patch,
   type Virtuals,
 } from './patch.ts';
-import { isOldTest } from './revision.ts';
 
 /**
  * Every function of `fs` but these. Synchronous reads load modules and configuration, and loggers
@@ -107,9 +106,8 @@ function installSqliteGuards(): void {
       return real.apply(this, args);
     };
   }
-  guard(sqlite, {
-    DatabaseSync: unless('sqlite.DatabaseSync', (path) => inMemory.test(String(path))),
-  });
+  const open = unless('sqlite.DatabaseSync', (path) => inMemory.test(String(path)));
+  guard(sqlite, { Database: open, DatabaseSync: open });
 }
 
 function installFileGuards(): void {
@@ -121,7 +119,6 @@ function installFileGuards(): void {
     writeFileSync: unless('fs.writeFileSync', isOutput),
     appendFileSync: unless('fs.appendFileSync', isOutput),
   });
-  if (isOldTest) return;
   patch(fs, { mkdirSync: unless('fs.mkdirSync', (path) => fs.existsSync(path)) });
   installSqliteGuards();
 }
@@ -131,9 +128,7 @@ export function installGuards(): void {
   void [process.stdout, process.stderr];
   for (const [what, module, pattern] of guarded) {
     const exports = quietly(module);
-    const names = Object.keys(exports).filter(
-      (name) => pattern.test(name) && !(isOldTest && name.endsWith('Sync')),
-    );
+    const names = Object.keys(exports).filter((name) => pattern.test(name));
     guard(exports, refusing(what, `${module}.`, names));
   }
   const calls = ['MessageChannel', 'BroadcastChannel', 'CompressionStream', 'DecompressionStream'];

@@ -6,14 +6,12 @@
 import { validate } from './arguments.ts';
 import type { EventLoop } from './event-loop.ts';
 import { builtin, type Callback, define, overlay, patch, type Virtuals } from './patch.ts';
-import { isOldTest } from './revision.ts';
 
 /**
  * A draw has 32 bits. A wider range takes its lower bits from a hash of that draw, so that every
  * call advances the stream alike.
  */
 function below(loop: EventLoop, limit: number): number {
-  if (isOldTest) return Math.floor(Math.random() * limit);
   const draw = loop.entropy();
   const bits = Math.imul(draw * 2 ** 32, 0x9e3779b1);
   const lower = limit > 2 ** 32 ? ((bits ^ (bits >>> 15)) >>> 12) / 2 ** 52 : 0;
@@ -64,7 +62,7 @@ export function installRandom(): void {
   const virtuals = validated(module, {
     randomUUID,
     ...(module.randomUUIDv7 && { randomUUIDv7 }),
-    ...(!isOldTest && { randomFillSync: fill }),
+    randomFillSync: fill,
     randomBytes: (loop: EventLoop, size: number, done?: Callback) =>
       deliver(fill(loop, Buffer.alloc(size)), done),
     randomInt(loop: EventLoop, ...args: unknown[]) {
@@ -74,7 +72,6 @@ export function installRandom(): void {
   });
   patch(module, virtuals);
   define(globalThis, { crypto: overlay(crypto, web) });
-  if (isOldTest) return;
   const { randomBytes } = module;
   define(module, { prng: randomBytes, pseudoRandomBytes: randomBytes, rng: randomBytes });
   // Node's own `getRandomValues` cannot be replaced, but calls that of `webcrypto`. The simulated

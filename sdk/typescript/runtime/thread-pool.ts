@@ -5,7 +5,6 @@
 
 import { refusing } from './guards.ts';
 import { builtin, type Callback, define, dispatchers, original, overlay, patch } from './patch.ts';
-import { isOldTest } from './revision.ts';
 
 /** Node throws these at the call, instead of passing them to the callback. */
 const isBadArgument = (error: unknown): boolean =>
@@ -23,7 +22,7 @@ function runInline(module: string, names: readonly string[]): void {
         try {
           return void setImmediate(done as Callback, null, work(...args));
         } catch (error) {
-          if (isBadArgument(error) && !isOldTest) throw error;
+          if (isBadArgument(error)) throw error;
           return void setImmediate(done as Callback, error);
         }
       },
@@ -93,7 +92,6 @@ export function installThreadPool(): void {
   // Loggers use these on stdout.
   runInline('node:fs', ['write', 'writev']);
   installSubtle();
-  if (isOldTest) return;
   runInline('node:crypto', ['argon2', 'diffieHellman', 'encapsulate', 'decapsulate']);
   runInline('node:fs', ['close', 'fstat', 'fsync', 'fdatasync']);
   installWebAssembly();

@@ -4,7 +4,6 @@ import { promisify } from 'node:util';
 import { isSignalDelay, isWait } from './arguments.ts';
 import type { EventLoop } from './event-loop.ts';
 import { builtin, type Callback, define, dispatchers, original, overlay, patch } from './patch.ts';
-import { isOldTest } from './revision.ts';
 import { Timer } from './timer.ts';
 
 /** As in Node, a delay out of range is 1 ms. */
@@ -61,9 +60,6 @@ async function* ticks(_: EventLoop, ms: number, value: unknown, options?: Option
 
 export function installTimers(): void {
   const [timers, promises] = [builtin('node:timers'), builtin('node:timers/promises')];
-  async function* sleeps(_: EventLoop, ...args: unknown[]) {
-    for (;;) yield await promises.setTimeout(...args);
-  }
   patch(promises, {
     setTimeout: (_, ms: number, value: unknown, options?: Options) =>
       isWait(ms, options)
@@ -72,7 +68,7 @@ export function installTimers(): void {
     setImmediate: (_, value: unknown, options?: Options) =>
       isWait(0, options) ? sleep(setImmediate, value, options?.signal) : original,
     setInterval: (loop, ms: number, value: unknown, options?: Options) =>
-      isWait(ms, options) ? (isOldTest ? sleeps : ticks)(loop, ms, value, options) : original,
+      isWait(ms, options) ? ticks(loop, ms, value, options) : original,
   });
   const functions = dispatchers(timers, {
     setTimeout: set(false),

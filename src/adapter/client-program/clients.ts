@@ -42,7 +42,7 @@ export async function nativeClient(
   return { ...Object.fromEntries(declared), invoke, close: () => pool.release(node, process) };
 }
 
-/** Only a lease has an owner: programs of earlier releases may reject further fields. */
+/** Only a lease has an owner, since a program may reject fields that it does not know. */
 function operationOf(f: string, [key, value, to]: readonly unknown[], hasLeases: boolean): Request {
   if (f === 'txn') return { f, value: key };
   if (f === 'acquire') return { f, key: key as string, ...(hasLeases && Object(value)) };

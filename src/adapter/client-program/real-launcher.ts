@@ -1,13 +1,14 @@
 /** Launches client programs as real processes. */
 
 import { once } from 'node:events';
-import { createWriteStream, mkdtempSync, rmSync, type WriteStream } from 'node:fs';
-import { devNull, tmpdir } from 'node:os';
+import { createWriteStream, rmSync, type WriteStream } from 'node:fs';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Guardian, startGuardian } from '../../cluster/guardian.ts';
 import { launch, type Pipes } from '../../cluster/launch.ts';
 import { limits } from '../../cluster/limits.ts';
+import { ownedFolder } from '../../cluster/owned-folder.ts';
 import { trackClientProgram } from '../../cluster/usage/client-programs.ts';
 import { ProgramInput } from './input.ts';
 import { clientLog, type Launched, type Launcher } from './launcher.ts';
@@ -69,7 +70,7 @@ async function launchWith(
  */
 export async function realLauncher(runFolder: string): Promise<Launcher> {
   const guardian = await startGuardian();
-  const fifos = mkdtempSync(join(tmpdir(), 'dissent-clients-'));
+  const fifos = ownedFolder('clients');
   let count = 0;
   let file: WriteStream | undefined;
   return {

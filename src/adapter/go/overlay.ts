@@ -3,7 +3,6 @@
  * dependencies.
  */
 
-// A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import fs, { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { BadInput } from '#packages/core/errors';

@@ -39,7 +39,7 @@ export async function refusal(
   if (names.length === 0 || !(await compiles)) return notBuilt(name, failure);
   return new Undecided(
     `${name} cannot be simulated: ${names.join(', ')} ${names.length > 1 ? 'do' : 'does'} not compile for WebAssembly:\n${excerpt(failure.output)}\n` +
-      `next: add what is missing as a shim (docs/simulate-go.md), or run it with --world real`,
+      `next: add what is missing as a shim (docs/simulate-programs.md#go-servers), or run it with --world real`,
   );
 }
 

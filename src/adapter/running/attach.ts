@@ -126,7 +126,7 @@ export async function attach(
       .filter(({ role }) => role === 'leader')
       .sort((a, b) => b.term - a.term)
       .map(({ node }) => node);
-  const { clients, meters, clientLine, address, description } = await startClientProxies(
+  const { clients, meters, setClientLine, address, description } = await startClientProxies(
     endpoints,
     context,
     starting,
@@ -134,7 +134,7 @@ export async function attach(
   const target = { system, file, context, leaders, address, at, external: true };
   const session = starting.use(
     await openClients(
-      { nodes, leaders, clientLine },
+      { nodes, leaders, setClientLine },
       { ...target, nodes: () => nodes, isUp: () => true },
     ),
   );

@@ -4,9 +4,9 @@ import { randomBytes } from 'node:crypto';
 import type { World } from '#nemesis/world/world';
 import type { Address } from '#packages/core/address';
 import { limits } from '../../cluster/limits.ts';
-import { type LineProxy, proxiedLines } from '../../cluster/network/lines.ts';
+import { proxiedLines, reconcile } from '../../cluster/network/lines.ts';
 import { clientsOver } from '../../cluster/network/links.ts';
-import { bypassedText } from '../../cluster/network/network.ts';
+import { bypassedText, type Network } from '../../cluster/network/network.ts';
 import { createProxies } from '../../cluster/network/proxy-fleet.ts';
 import { toxiproxyOptions } from '../../cluster/network/proxy-layer.ts';
 import { clientMeter } from '../../cluster/network/traffic-meters.ts';
@@ -22,7 +22,7 @@ export interface ClientProxies {
   readonly clients: World['clients'];
   readonly meters: World['meters'];
   readonly address: (node: string) => Address;
-  readonly clientLine: (node: string) => LineProxy;
+  readonly setClientLine: Network['setClientLine'];
 }
 
 /** Everything is stopped with `owner`. */
@@ -56,12 +56,14 @@ export async function startClientProxies(
   }));
   const api = connectProxies(server.url, { timeoutMs: limits.proxyRequest });
   const fleet = owner.use(await createProxies(api, plans, server.kind !== 'embedded'));
-  const clientLine = (node: string): LineProxy => fleet.line(`${prefix}-${node}`);
-  const proxies = new Map(nodes.map((node) => [node, clientLine(node)]));
+  const proxyOf = (node: string) => fleet.line(`${prefix}-${node}`);
+  const setClientLine: Network['setClientLine'] = (node, state) =>
+    reconcile(proxyOf(node), node, state);
+  const proxies = new Map(nodes.map((node) => [node, proxyOf(node)]));
   const lines = proxiedLines(proxies, ['upstream', 'downstream'], seed);
   owner.defer(() => lines.stop());
   const description = bypassProxies ? bypassedText : toxiproxyText(server);
   const meters =
     server.kind === 'embedded' ? { clients: clientMeter(api, (node) => `${prefix}-${node}`) } : {};
-  return { description, clients: clientsOver(lines), meters, address, clientLine };
+  return { description, clients: clientsOver(lines), meters, address, setClientLine };
 }

@@ -3,10 +3,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
 import { dissentVersion } from '#packages/core/format';
-import { encodingOf } from '#packages/core/user-files/text';
+import { utf8Text } from '#packages/core/user-files/text';
 import { copyOf, sdkFileNames } from './files.ts';
 import { digestOf, stampOf } from './stamp.ts';
-import { unstampedDigests } from './unstamped.ts';
 
 export interface Copy {
   readonly path: string;
@@ -18,8 +17,7 @@ export interface Copy {
 /** Empty for a file that cannot be read, which is the build's to report. */
 function textOf(path: string): string {
   try {
-    const bytes = readFileSync(path);
-    return new TextDecoder(encodingOf(bytes)).decode(bytes);
+    return utf8Text(readFileSync(path));
   } catch {
     return '';
   }
@@ -31,17 +29,12 @@ const sortable = (release: string): string => (release.includes('-') ? release :
 const isNewer = (release: string): boolean =>
   sortable(release).localeCompare(sortable(dissentVersion), 'en', { numeric: true }) > 0;
 
-/** Words of the contract and of the headers, which tell edited glue from a user's own file. */
-const glueWords = /\bno[\s*]+edits\b|\bwrite_?async\b[\s\S]{0,300}\basync"?[:,] true/i;
-
-/** Undefined if the file is no copy of the SDK's file `name`. */
+/** Returns undefined if the file is no copy of the SDK's file `name`. */
 export function copyAt(path: string, name = basename(path)): Copy | undefined {
   const text = textOf(path);
   const [digest, stamp, current] = [digestOf(text), stampOf(text), digestOf(copyOf(name))];
   if (digest === current) return { path, age: 'current', isEdited: false };
-  if (unstampedDigests.has(digest)) return { path, age: 'old', isEdited: false };
-  if (stamp === undefined)
-    return glueWords.test(text) ? { path, age: 'old', isEdited: true } : undefined;
+  if (stamp === undefined) return undefined;
   const isEdited = digest !== stamp.digest;
   if (stamp.digest === current) return { path, age: 'current', isEdited };
   return { path, age: isNewer(stamp.release) ? 'newer' : 'old', isEdited };

@@ -10,6 +10,7 @@ import type { World } from '#nemesis/world/world';
 import { limits } from '../../cluster/limits.ts';
 import type { NodePlan } from '../../cluster/plan.ts';
 import { leadersIn } from '../../cluster/real-world.ts';
+import type { NodeEnd } from '../../sim/process.ts';
 import { assertionsFolder, assertionsPath } from '../../sim/runtime/assertions.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
 import { ProgramNode } from '../../sim/runtime/node.ts';
@@ -22,6 +23,7 @@ import { hasLeads } from '../groups.ts';
 import type { UserView } from '../program.ts';
 import { type UserProgram, userProgram } from '../program.ts';
 import type { Options, System } from '../system.ts';
+import { Formation } from './formation.ts';
 import { planNodes } from './plan.ts';
 import { clearData, StartCrash } from './start-crash.ts';
 
@@ -30,6 +32,7 @@ export class AdapterCluster {
   readonly world: World;
   readonly nodes: ReadonlyMap<string, ProgramNode>;
   readonly events: SimulatedEvents;
+  readonly formation: Formation;
   readonly #system: System;
   readonly #context: SimulatedContext;
   readonly #plans: ReadonlyMap<string, NodePlan>;
@@ -46,7 +49,13 @@ export class AdapterCluster {
     this.#context = context;
     this.#members = new MembersInForce(nodes);
     const timeoutMs = electionTimeoutOf(system, context.options as Options);
-    this.events = new SimulatedEvents(context, { ...logSourcesOf(system), file }, timeoutMs);
+    this.formation = new Formation(simulation.network, nodes);
+    const onEvent: SimulatedContext['onEvent'] = (event) => {
+      this.formation.onEvent(event);
+      context.onEvent?.(event);
+    };
+    const sources = { ...logSourcesOf(system), file };
+    this.events = new SimulatedEvents({ ...context, onEvent }, sources, timeoutMs);
     const cwd = outside(() => dirname(resolve(file)));
     this.program = userProgram({
       system,
@@ -60,6 +69,7 @@ export class AdapterCluster {
       network: 'namespaces',
       isLocal: false,
       isSimulated: true,
+      maxPollMs: context.maxPollMs,
       trace: false,
       recorder: this.events.recorder,
       faultyDisks: false,
@@ -146,7 +156,7 @@ export class AdapterCluster {
 
   #createNode(node: string, home: string): ProgramNode {
     const { program, events } = this;
-    const { simulation, onEnd, goModule } = this.#context;
+    const { simulation, goModule } = this.#context;
     const crash = this.#startCrashes.get(node);
     const onLine = (line: string, source: string): void => {
       events.recorder.line(node, line, { source });
@@ -189,16 +199,21 @@ export class AdapterCluster {
         };
       },
       ready: async () => program.isUp?.(this.planOf(node), limits.statusRequest),
+      onReady: () => this.formation.onReady(node),
       startTimeoutMs: program.startTimeoutMs?.(node) ?? limits.nodeReady,
       onLine,
       isLeaving: () => program.hasLeft?.(node) === true,
       mayIgnorePanics: this.#system.logs?.ignore !== undefined,
       onStop: (timeNs) => events.stopped(node, timeNs),
       failedJoin: (code, lines) => program.failedJoin?.(node, code, lines),
-      onEnd: (end, code) =>
-        program.hasLeft?.(node, code) ||
-        onEnd(crash?.explain(end, this.node(node).log.linesOfProcess()) ?? end),
+      onEnd: (end, code) => program.hasLeft?.(node, code) || this.#onEnd(end, code),
     });
+  }
+
+  #onEnd(end: NodeEnd, code: number): void {
+    const { log, tail } = this.node(end.node);
+    const explained = this.#startCrashes.get(end.node)?.explain(end, log.linesOfProcess()) ?? end;
+    this.#context.onEnd(this.formation.onEnd(explained, code, tail));
   }
 
   #createWorld(): World {

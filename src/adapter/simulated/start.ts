@@ -19,6 +19,7 @@ import { keepCampaigning } from '../events.ts';
 import { firstException, withException } from '../first-exception.ts';
 import { hasLeads, isLeaderless } from '../groups.ts';
 import { refuseLeftoverData } from '../leftover-data.ts';
+import { backoffMs } from '../poll.ts';
 import { callAdapter } from '../program.ts';
 import { noLoggedLeader, untilAllJoined } from '../ready.ts';
 import { type AdapterSession, keyValueSession, nativeSession, type Target } from '../session.ts';
@@ -34,10 +35,15 @@ const listenGraceMs = 200;
  * Waits until every node reports its status and one is the leader, or their elections keep failing.
  * Throws on a timeout or crash.
  */
-async function untilServing(system: System, cluster: AdapterCluster): Promise<void> {
+async function untilServing(
+  system: System,
+  cluster: AdapterCluster,
+  maxPollMs: number | undefined,
+): Promise<void> {
   const { world, program } = cluster;
   const timeoutMs = system.startTimeoutMs ?? limits.nodeReady;
-  for (const deadlineMs = performance.now() + timeoutMs; ; await delay(pollMs)) {
+  const deadlineMs = performance.now() + timeoutMs;
+  for (let polls = 0; ; await delay(backoffMs(pollMs, polls++, maxPollMs))) {
     const views = await cluster.views();
     const end = [...cluster.nodes.values()].find((node) => node.end)?.end;
     if (end !== undefined) throw new Error(`${end.node} exited: ${end.error}`);
@@ -143,15 +149,37 @@ function openSession(
   if (workload) return open((on) => nativeSession(on, workload));
   return open(async (on) => {
     const session = await keyValueSession(on);
-    // Only real files outlive a simulation. The check takes virtual time, which would change the
-    // runs of stored repros.
+    // Only real files outlive a simulation. Other runs skip the check, which takes virtual time.
     if (simulation.hasOpenedRealFile || simulation.hostFiles.size > 0)
       await refuseLeftoverData(on, session);
     return session;
   });
 }
 
-/** Throws BadInput if the cluster does not start, and Undecided if it cannot be simulated. */
+/** Resolves when the cluster serves, or when nodes have crashed in the protocol before that. */
+async function formCluster(
+  system: System,
+  file: string,
+  cluster: AdapterCluster,
+  { maxPollMs }: SimulatedContext,
+): Promise<void> {
+  try {
+    await cluster.start();
+    await form(system, file, cluster);
+    await untilAllJoined(file, system, cluster.world);
+    await untilServing(system, cluster, maxPollMs);
+  } catch (error) {
+    const exited = [...cluster.nodes.values()].flatMap(({ end }) => end?.node ?? []);
+    if (!cluster.formation.explains(exited)) throw error;
+  } finally {
+    cluster.formation.end();
+  }
+}
+
+/**
+ * Throws BadInput if the cluster does not start, and Undecided if it cannot be simulated. A crash
+ * in the protocol is left to the run, which reports it.
+ */
 export async function startAdapter(
   system: System,
   file: string,
@@ -163,10 +191,7 @@ export async function startAdapter(
   const exception = () =>
     firstException(context.nodes.map((node) => [node, cluster.node(node).log.text().split('\n')]));
   try {
-    await cluster.start();
-    await form(system, file, cluster);
-    await untilAllJoined(file, system, world);
-    await untilServing(system, cluster);
+    await formCluster(system, file, cluster, context);
   } catch (error) {
     throw withException(await startFailure(error, file, cluster, context.seed), exception());
   }

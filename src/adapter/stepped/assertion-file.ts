@@ -10,7 +10,8 @@ import { ownedFolder } from '../../cluster/owned-folder.ts';
 const chunk = Buffer.alloc(65_536);
 
 /**
- * Follows a file of assertions. It never truncates it, because not every SDK opens it to append.
+ * Reads the assertions that a program appends to a file. The reader never truncates the file,
+ * because not every SDK opens it in append mode.
  */
 export class AssertionReader {
   /** The size of the file at the last `read`. */
@@ -41,13 +42,16 @@ export class AssertionReader {
   }
 }
 
-/** The variables that direct a program's assertions to the file `sdk.jsonl` at this path. */
+/**
+ * Returns the environment variables that direct a program's assertions to `path`, whose file name
+ * must be `sdk.jsonl`.
+ */
 export const assertionVariables = (path: string) => ({
   ANTITHESIS_SDK_LOCAL_OUTPUT: path,
   ANTITHESIS_OUTPUT_DIR: dirname(path),
 });
 
-/** A temporary file for one process. */
+/** A temporary file of assertions for one process, which `close` deletes. */
 export class AssertionFile extends AssertionReader {
   readonly variables: ReturnType<typeof assertionVariables>;
 

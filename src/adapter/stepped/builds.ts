@@ -1,6 +1,7 @@
 /**
- * The builds of a stepped node. An adapter's `upgrade` may name a second one, which a node runs
- * while its option `upgraded` is set. So every driver upgrades a node by changing its options.
+ * Selects the build of the program that a stepped node runs. An adapter's `upgrade` may name a
+ * second build, which a node runs while its option `upgraded` is set. So every scheduler upgrades a
+ * node by changing its options.
  */
 
 import { dirname, resolve } from 'node:path';
@@ -10,10 +11,10 @@ import type { System } from '../system.ts';
 import { commandWords } from '../yaml/placeholders.ts';
 import type { Stepped, SteppedAdapter } from '../yaml/stepped.ts';
 
-/** What runs the nodes: a JavaScript module, or the words of a command. */
+/** The program that runs the nodes: a JavaScript module, or a command line split into words. */
 export type Program = {
   readonly cwd: string;
-  /** Set for the build that `upgrade` names. */
+  /** Whether this is the second build, which the adapter's `upgrade` names. */
   readonly isUpgrade?: true;
 } & ({ readonly module: string } | { readonly words: readonly string[] });
 
@@ -27,7 +28,10 @@ function programOf({ module, command = '' }: Stepped, file: string): Program {
   return module ? { cwd, module: resolve(cwd, module) } : { cwd, words: commandWords(command) };
 }
 
-/** An upgrade that changes nothing would pass as tested. `adapter` may have any shape. */
+/**
+ * Returns the problems of an unvalidated adapter's `upgrade`. An upgrade must change something,
+ * because it would otherwise pass as tested without testing anything.
+ */
 export function upgradeProblems(adapter: unknown): string[] {
   const { upgrade, options, stepped } = Object(adapter);
   if (upgrade === undefined) return [];
@@ -42,7 +46,10 @@ export function upgradeProblems(adapter: unknown): string[] {
     : [`upgrade is ${show(upgrade)}; allowed: other values for ${known.join(', ')}`];
 }
 
-/** Returns the builds of an adapter, and its `options` and `upgrade` as those of any system. */
+/**
+ * Returns the builds of an adapter, and its `options` and `upgrade` in the form that every system
+ * uses.
+ */
 export function buildsIn(
   { stepped, options, upgrade }: SteppedAdapter,
   file: string,
@@ -59,6 +66,6 @@ export function buildsIn(
   };
 }
 
-/** The build of a node that starts with these options. */
+/** Returns the build for a node that starts with these options. */
 export const programFor = ({ program, upgrade }: Builds, options: unknown): Program =>
   upgrade && Object(options).upgraded === true ? upgrade : program;

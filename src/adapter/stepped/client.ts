@@ -1,4 +1,8 @@
-/** The clients and the operator of stepped nodes, over a real or a simulated connection. */
+/**
+ * Implements the key-value client for stepped nodes, and the functions that request leadership
+ * transfers and membership changes, over a real or a simulated connection. An `At` describes a node
+ * to an adapter's functions: its name, addresses and options.
+ */
 
 import { withoutStack } from '#packages/core/errors';
 import type { Command } from '#packages/core/kv/command';
@@ -8,15 +12,15 @@ import { type Address, type At, type Client, refused, type System } from '../sys
 import type { Stepped } from '../yaml/stepped.ts';
 import { commandOf, type NodeCall, refusedByNode, resultOf, usualOperations } from './commands.ts';
 
-/** How clients and status polls reach stepped nodes, in either world. */
+/** The way in which clients and status polls reach stepped nodes, whether real or simulated. */
 export interface Access {
   readonly open: (address: Address, node: string) => Transport;
   status(at: At): Promise<Status>;
-  /** Returns a new `id`, if requests are also sent in another way. */
+  /** Allocates a request `id`. It is needed where other senders use the same sequence of IDs. */
   readonly nextId?: () => number;
 }
 
-/** The caller's own timeout is shorter, and closes the connection. */
+/** This timeout should never expire: the caller's own is shorter, and closes the connection. */
 const requestTimeoutMs = 600_000;
 
 interface Connection {
@@ -24,20 +28,23 @@ interface Connection {
   readonly close: () => void;
 }
 
-/** Client numbers are reused, which bounds the table in which a node finds duplicates. */
+/**
+ * Returns a function that opens connections. The client number of a closed connection is reused,
+ * which bounds the table in which a node detects duplicate requests.
+ */
 function connector({ open, nextId }: Access): (address: Address, at: At) => Connection {
-  const free: number[] = [];
+  const freeClientNumbers: number[] = [];
   let [clients, lastId] = [0, 0];
   return (address, { node }) => {
-    const line = open(address, node);
-    const session = free.pop() ?? ++clients;
+    const transport = open(address, node);
+    const session = freeClientNumbers.pop() ?? ++clients;
     let isClosed = false;
     return {
       request: (command, timeoutMs = requestTimeoutMs) =>
         new Promise((resolve, reject) => {
           lastId = nextId?.() ?? lastId + 1;
           const body = { session, sequence: lastId, command: command as Command };
-          line.ask({ kind: 'command', ...body }, timeoutMs, (reply) => {
+          transport.ask({ kind: 'command', ...body }, timeoutMs, (reply) => {
             if (reply.kind === 'not-sent') return reject(refused(reply.error));
             if (reply.kind === 'no-answer')
               return reject(withoutStack(() => new Error(reply.error)));
@@ -48,16 +55,16 @@ function connector({ open, nextId }: Access): (address: Address, at: At) => Conn
           });
         }),
       close() {
-        if (!isClosed) free.push(session);
+        if (!isClosed) freeClientNumbers.push(session);
         isClosed = true;
-        line.close();
+        transport.close();
       },
     };
   };
 }
 
 /**
- * Returns a key-value client with these operations, which sends each as a request on the
+ * Returns a key-value client that offers the given operations, and sends each as a request on the
  * connection.
  */
 export function clientOver(
@@ -66,8 +73,8 @@ export function clientOver(
 ): Client {
   const send = (call: NodeCall): Promise<unknown> => {
     const response = request(commandOf(call));
-    const isPlain = call.f === 'write' || call.f === 'delete' || call.f === 'cas';
-    return isPlain ? response : response.then((value) => resultOf(call.f, value));
+    const needsNoDecoding = call.f === 'write' || call.f === 'delete' || call.f === 'cas';
+    return needsNoDecoding ? response : response.then((value) => resultOf(call.f, value));
   };
   const all = {
     read: (key: string) => send({ f: 'read', key }),
@@ -82,7 +89,9 @@ export function clientOver(
   return { ...Object.fromEntries(served), close };
 }
 
-/** The fields of an adapter that talk to its nodes. */
+/**
+ * Returns the functions of an adapter that talk to its nodes, for the operations that it declares.
+ */
 export function clientSideOf(
   { operations }: Stepped,
   access: Access,

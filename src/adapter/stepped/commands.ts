@@ -7,16 +7,19 @@ import { Mistake } from '../mistakes.ts';
 /** The error of a request that a stepped node has refused. */
 export const refusedByNode = 'the node refused the request';
 
-/** The operations of a node that declares none. */
+/** The operations of a node whose adapter declares none. */
 export const usualOperations: readonly string[] = ['read', 'write'];
 
-/** The calls that have a request of their own. */
+/** The key-value calls that map to a single request of a node. */
 export type NodeCall = Extract<
   Call,
   { f: 'read' | 'write' | 'delete' | 'cas' | 'decide' | 'add' | 'append' }
 >;
 
-/** Nodes store strings, so that they need no JSON values. Only an empty string stays as it is. */
+/**
+ * Encodes a value as a string, so that nodes need not handle JSON values. The empty string stays
+ * empty.
+ */
 const encoded = (value: unknown): string => (value === '' ? '' : JSON.stringify(value));
 
 function decoded(text: unknown): unknown {
@@ -26,7 +29,7 @@ function decoded(text: unknown): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    // A corrupted value is for the checker to find.
+    // A corrupted value is passed on, so that the checker reports it.
     return text;
   }
 }
@@ -55,7 +58,10 @@ export function commandOf(call: NodeCall): {
   }
 }
 
-/** Returns what a key-value client returns for this response. Throws Mistake. */
+/**
+ * Converts a node's response to the result of a key-value call. Throws Mistake if it has the wrong
+ * type.
+ */
 export function resultOf(f: NodeCall['f'], response: unknown): unknown {
   if (f === 'append') return [decoded(response)].flat().length;
   return f === 'read' || f === 'decide' || f === 'add' ? decoded(response) : response;

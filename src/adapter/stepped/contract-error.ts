@@ -1,6 +1,9 @@
-/** It has no imports, because every process of a module loads it. */
+/**
+ * The ways to report a violation of the node contract. This file has no imports, because every
+ * process of a module loads it.
+ */
 
-/** A mistake in the glue, which says nothing about the algorithm. */
+/** Reports a mistake in the glue, which says nothing about the correctness of the algorithm. */
 export class ContractError extends Error {
   readonly parts: readonly [problem: string, next: string];
 
@@ -10,15 +13,19 @@ export class ContractError extends Error {
   }
 }
 
-/** The text of a breach's panic begins with this. */
+/** The prefix of the text of each panic that `breachOf` creates. */
 export const breachMark = 'breach of the node contract: ';
 
 /**
- * An effect that breaks the contract is replaced by this panic, so that every scheduler treats it
- * as its node's crash. `src/run/loop/glue-mistake.ts` then decides whether the glue is to blame.
+ * Returns the panic that replaces an effect which breaks the contract, so that every scheduler
+ * treats the breach as a crash of its node. `src/run/loop/glue-mistake.ts` then decides whether the
+ * glue is to blame.
  */
 export const breachOf = (node: string, problem: string) =>
   ({ type: 'panic', node, text: breachMark + problem }) as const;
 
-/** With this field, the process of a module reports a ContractError instead of effects. */
+/**
+ * The field of the JSON line in which a module's process reports a ContractError instead of
+ * effects.
+ */
 export const problemField = 'dissent:problem';

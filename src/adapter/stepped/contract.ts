@@ -1,4 +1,10 @@
-/** The inputs and effects of a stepped node, as docs/stepped-contract.md defines them. */
+/**
+ * The inputs and effects of a stepped node, as docs/stepped-contract.md defines them.
+ *
+ * An invalid effect is a breach of this contract. It is replaced by a panic, so that it counts as a
+ * crash of its node. The glue is the part of a program that reads the inputs and writes the
+ * effects, usually one of the SDKs.
+ */
 
 import { show } from '#reports/kit/text';
 import { isRecord, parseJson } from '#reports/trace/message-text';
@@ -19,17 +25,17 @@ export const maxLineLength = 64 * 1024 * 1024;
 
 /** A request of a client or the operator, as a node receives it. Keys and values are strings. */
 export interface Request {
-  /** Increases over all nodes and restarts. */
+  /** The request's ID. IDs increase across all nodes and restarts. */
   readonly id: number;
   readonly client: number;
   readonly f: string;
   readonly [field: string]: unknown;
 }
 
-/** How a glue preempts its goroutines from now on. Without rates, it does not. */
+/** Tells a Go glue how to preempt its goroutines from now on. Without rates, it preempts none. */
 export type Schedule = Partial<Goroutines> & { readonly fifo: boolean };
 
-/** What a node is told. `now` is its clock, in ms. */
+/** An event that a node must handle. `now` is the time on the node's clock, in milliseconds. */
 export type Input = { readonly node: string; readonly now: number } & (
   | {
       readonly type: 'start';
@@ -38,11 +44,11 @@ export type Input = { readonly node: string; readonly now: number } & (
       readonly records: readonly unknown[];
       readonly options: object;
       readonly seed: number;
-      /** Whether the node may return `timer` effects. */
+      /** Says that the node may return `timer` effects. It is always set, but programs may ask. */
       readonly timers?: boolean;
-      /** Whether it is one of the program's own clients. */
+      /** Whether the participant that starts is one of the program's own clients. */
       readonly client?: true;
-      /** For a client: the guarantees of its links. */
+      /** The guarantees of a client's links. Nodes do not get this field. */
       readonly network?: ClientNetwork;
     }
   | { readonly type: 'tick' | 'wake' | 'synced' }
@@ -71,7 +77,10 @@ export type Effect = { readonly node: string } & (
       readonly type: 'role';
       readonly role: (typeof roles)[number];
       readonly term: number;
-      /** Set by Dissent for a role that it took from a message. */
+      /**
+       * Dissent sets this on a role that it inferred from a message, and that the node did not
+       * report.
+       */
       readonly isFromMessage?: true;
     }
   | {
@@ -109,7 +118,7 @@ const optional = ([what, holds]: Check): Check => [
 ];
 const flag: Check = ['true or false', (value) => typeof (value ?? false) === 'boolean'];
 
-/** Not zod: this is on the path of every message. */
+/** The checks of each effect type's fields. They avoid zod, because they run for every message. */
 const fieldsByType = new Map(
   Object.entries<Record<string, Check>>({
     send: { to: nodeName, body: json },
@@ -184,10 +193,10 @@ const malformed = (line: string): ContractError =>
     ? new ContractError(`returned a malformed line, which is no JSON array: ${show(line)}`)
     : strayOutput(line);
 
-/** Python and C print these words for numbers that JSON lacks. */
+/** Matches a JSON string, or one of the words that Python and C print for non-finite numbers. */
 const stringOrNonFinite = /"[^"\\]*(?:\\.[^"\\]*)*"|(-?Infinity|NaN|[+-]?[Ii]nf)/g;
 
-/** Returns the breach of a line that is malformed only because of a number that is not finite. */
+/** Returns a breach if the line is invalid JSON only because it has a non-finite number. */
 function nonFiniteIn(line: string): Effect | undefined {
   const marked = parseJson(
     line.replace(stringOrNonFinite, (token, word) => (word ? `"${problemField} ${word}"` : token)),
@@ -199,6 +208,12 @@ function nonFiniteIn(line: string): Effect | undefined {
   }
   return undefined;
 }
+
+/**
+ * Copies a slice of a string. A stored record would otherwise make V8 keep its whole line of output
+ * in memory.
+ */
+const copyOf = (text: string): string => ` ${text}`.slice(1);
 
 /**
  * Parses and validates one line of a program's output. `nodes` includes those that may join. An
@@ -225,18 +240,19 @@ export function effectsIn(
         throw new ContractError(`returned the effect ${show(effect)}, but ${problem}`);
       effects[i] = breachOf(node, `in the effect ${show(type)}, ${problem}`);
     }
-    // Before any effect is performed, because a panic in this line may be its consequence.
+    // This throws before any effect is performed, because a panic in the same line may be a
+    // consequence of the unsupported use.
     if (effects[i].type === 'unsupported') throw new UnsupportedUse(effect);
   }
   for (const [i, { body = '', record = '' }] of payloadTexts(line).entries()) {
     const effect = effects[i];
     if (effect.type === 'send') effect.body = new Payload(body, effect.body);
-    else if (effect.type === 'write') effect.record = new Payload(record, effect.record);
+    else if (effect.type === 'write') effect.record = new Payload(copyOf(record), effect.record);
   }
   return effects;
 }
 
-/** The JSON of an input. Only a search names a `cluster`. */
+/** Returns the JSON text of an input. `cluster` is given only by a search. */
 export function inputText(input: Input, cluster?: number): string {
   const place = cluster === undefined ? '' : `,"cluster":${cluster}`;
   const head = `{"type":"${input.type}","node":"${input.node}","now":${input.now}${place}`;
@@ -251,7 +267,11 @@ export function inputText(input: Input, cluster?: number): string {
     case 'start': {
       const { version, nodes, records, options, seed, timers, client, network } = input;
       const stored = `"records":[${records.map(textOf).join()}]`;
-      return `${head},"version":${version},"nodes":${JSON.stringify(nodes)},${stored},"options":${JSON.stringify(options)},"seed":${seed}${timers ? ',"timers":true' : ''}${client ? `,"client":true,"network":"${network}"` : ''}}`;
+      const members = `"version":${version},"nodes":${JSON.stringify(nodes)}`;
+      const settings = `"options":${JSON.stringify(options)},"seed":${seed}`;
+      const timersField = timers ? ',"timers":true' : '';
+      const clientFields = client ? `,"client":true,"network":"${network}"` : '';
+      return `${head},${members},${stored},${settings}${timersField}${clientFields}}`;
     }
     case 'synced':
     case 'tick':

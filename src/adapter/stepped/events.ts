@@ -1,6 +1,7 @@
 /**
- * The protocol events of a stepped node. A simulation records its effects directly. A real node is
- * another process, so there the patterns read the lines that describe the effects.
+ * Converts the effects of a stepped node to protocol events. A simulation records the effects
+ * directly. A real node runs in another process, so it logs a line for each effect, and the
+ * patterns here match those lines.
  */
 
 import { rejectionPrefix } from '#checkers/invariants/deliveries';
@@ -14,11 +15,14 @@ import type { Effect } from './contract.ts';
 export type EventEffect = Extract<Effect, { type: 'role' | 'apply' | 'snapshot' | 'members' }>;
 
 /**
- * Matches the log line of an `apply` effect. Its value is the user's data, whatever it looks like.
+ * Matches the log line of an `apply` effect. The value is the user's data, so it may be any text.
  */
 export const appliedLine = new EffectPattern(/^event: applied (?<index>\d+) "(?<value>.*)"$/s);
 
-/** What the node's state machine has rejected, if the effect reports a rejection. */
+/**
+ * Describes what the node's state machine has rejected, or returns undefined if it rejected
+ * nothing.
+ */
 export function rejectedIn(effect: EventEffect): string | undefined {
   if (effect.type === 'snapshot' && effect.foreign) return 'a foreign snapshot';
   if (effect.type !== 'apply') return undefined;
@@ -52,7 +56,7 @@ function capturedOf(effect: EventEffect): Captured {
   return effect.type === 'apply' ? { index, value: abridged(effect.value) } : { index };
 }
 
-/** Records the effect as a protocol event of its node. `line` is its `eventLine`. */
+/** Records the effect as a protocol event of its node. `line` must be the effect's `eventLine`. */
 export function recordEffect(recorder: EventRecorder, effect: EventEffect, line: string): void {
   if (rejectedIn(effect)) return recorder.line(effect.node, line);
   const key = effect.type === 'role' ? effect.role : effect.type;
@@ -65,7 +69,10 @@ const rolePatterns = {
   follower: new EffectPattern(/^event: follower /),
 };
 
-/** The event of a `role` effect omits a candidate's term, so that no invariant compares it. */
+/**
+ * Returns a candidate's term from the log line of its `role` effect. The event itself omits that
+ * term, so that no invariant compares it.
+ */
 export const campaignTermIn = ({ isEffect, line = '' }: Matched): string | undefined =>
   isEffect && /^event: candidate in term (\d+)$/.exec(line)?.[1];
 
@@ -87,6 +94,9 @@ export function eventsOf(declared: Events | PresetName = {}, isLeaderless = fals
   return { ...events, optional: [...optional, ...(own.optional ?? [])] };
 }
 
-/** The keys of `eventsOf` whose events come from effects. */
+/**
+ * Returns the keys of an `eventsOf` result whose events come from effects, and not from the
+ * adapter's own patterns.
+ */
 export const reportedKeys = (events: unknown): string[] =>
   Object.entries(effectPatterns).flatMap(([key, own]) => (Object(events)[key] === own ? key : []));

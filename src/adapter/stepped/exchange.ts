@@ -1,6 +1,7 @@
 /**
- * The round trips to a stepped program: one line with the inputs that its nodes have collected,
- * and one line of effects in response. Only one is in flight at a time.
+ * Implements the round trips to a stepped program. A round trip is one line with the inputs that
+ * are queued for the program's nodes, and one line of effects in response. At most one is in flight
+ * at a time.
  */
 
 import { show } from '#reports/kit/text';
@@ -17,7 +18,7 @@ import { ContractError } from './contract-error.ts';
 import { AwaitedResponses } from './responses.ts';
 import { isTraceEffect, type TraceEffect } from './trace/effects.ts';
 
-/** One incarnation of a node. */
+/** Receives the effects of one incarnation of a node. */
 export interface Receiver {
   receive(effect: Effect): void;
   /** Called after the last effect of a line. */
@@ -25,35 +26,40 @@ export interface Receiver {
 }
 
 export interface ExchangeParts {
-  /** Includes those that may join. */
+  /** The names of all nodes, including those that may join. */
   readonly nodes: readonly string[];
   /** Whether the program has its own clients. */
   readonly hasClients?: boolean;
-  /** Has `flush` called later, so that more inputs can collect. */
+  /** Arranges for `flush` to be called later, so that more inputs can be queued first. */
   schedule(): void;
   write(line: string): void;
-  /** Called with each line that the program returns, before its effects. */
+  /** Called with each line that the program returns, before its effects are dispatched. */
   readonly onEffects?: (effects: readonly Effect[], inputs: readonly Input[]) => void;
-  /** Like `onEffects`, with those of a traced program. */
+  /**
+   * Called like `onEffects`, but the effects include the trace effects of an instrumented program.
+   */
   readonly onTrace?:
     | ((effects: readonly (Effect | TraceEffect)[], inputs: readonly Input[]) => void)
     | undefined;
-  /** Called after the effects of each line. */
+  /** Called after the effects of each line have been dispatched. */
   readonly onResponse?: (() => void) | undefined;
 }
 
 /** Sends the nodes' queued inputs to their program in batches, and returns its effects to them. */
 export class Exchange {
   readonly #parts: ExchangeParts;
-  /** Replaced at every start, so that effects in flight go to the incarnation that caused them. */
+  /**
+   * The receiver of each node. The map is copied at every start, so that effects in flight go to
+   * the incarnation that caused them.
+   */
   #receivers: ReadonlyMap<string, Receiver> = new Map();
   readonly #awaited = new AwaitedResponses();
   #queued: Input[] = [];
   #sent: { inputs: readonly Input[]; receivers: ReadonlyMap<string, Receiver> } | undefined;
   #isScheduled = false;
   #unfinished = '';
-  #crash: string | undefined;
-  /** The lines of effects so far. */
+  #crashReason: string | undefined;
+  /** The number of lines of effects that have been received. */
   responses = 0;
 
   constructor(parts: ExchangeParts) {
@@ -76,13 +82,13 @@ export class Exchange {
     return this.#queued.every(({ type }) => type === 'tick' || type === 'wake');
   }
 
-  /** Drops the inputs of the node's previous incarnation. */
+  /** Registers a node's new incarnation, and drops the queued inputs of its previous one. */
   attach(node: string, receiver: Receiver): void {
     this.#receivers = new Map(this.#receivers).set(node, receiver);
     this.detach(node);
   }
 
-  /** Drops the inputs of a node that has crashed. */
+  /** Drops the queued inputs of a node that has crashed. */
   detach(node: string): void {
     this.#queued = this.#queued.filter((input) => input.node !== node);
     this.#awaited.forget(node);
@@ -99,12 +105,15 @@ export class Exchange {
     this.#isScheduled = false;
     this.#queued = [];
     this.#sent = { inputs, receivers: this.#receivers };
-    if (this.#crash === undefined)
+    if (this.#crashReason === undefined)
       this.#parts.write(`[${inputs.map((one) => inputText(one)).join()}]\n`);
-    else this.crash(this.#crash);
+    else this.crash(this.#crashReason);
   }
 
-  /** Takes the program's stdout. Throws ContractError. */
+  /**
+   * Parses a chunk of the program's stdout, and dispatches the effects of each complete line.
+   * Throws ContractError.
+   */
   read(text: string): void {
     for (let from = 0; from < text.length; ) {
       const end = text.indexOf('\n', from);
@@ -126,14 +135,19 @@ export class Exchange {
     }
   }
 
-  /** The whole program has failed. The first node of each line of inputs fails with it. */
+  /**
+   * Notes that the whole program has failed. For the round trip in flight and each later one, the
+   * first node that has an input gets a panic.
+   */
   crash(reason: string): void {
-    this.#crash ??= reason;
+    this.#crashReason ??= reason;
     const nodes = [...new Set(this.#sent?.inputs.map(({ node }) => node))];
     const [node] = nodes;
     if (node === undefined) return;
-    const doubt = `\nThe nodes share one process, and the cause is an input of ${nodes.join(' or ')}.`;
-    this.#dispatch([{ type: 'panic', node, text: this.#crash + (nodes.length > 1 ? doubt : '') }]);
+    const attributionNote = `\nThe nodes share one process, and the cause is an input of ${nodes.join(' or ')}.`;
+    this.#dispatch([
+      { type: 'panic', node, text: this.#crashReason + (nodes.length > 1 ? attributionNote : '') },
+    ]);
   }
 
   #dispatch(effects: readonly Effect[]): void {

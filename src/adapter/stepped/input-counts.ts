@@ -1,4 +1,4 @@
-/** What the nodes of a slow test are doing, as far as their inputs show it. */
+/** Counts the nodes' inputs, to tell the user what a slow test is doing. */
 
 import { duration, plural } from '#reports/kit/text';
 import type { Input } from './contract.ts';
@@ -14,7 +14,7 @@ const words: Readonly<Record<Input['type'], string>> = {
   schedule: 'schedule',
 };
 
-/** A response that takes longer than this explains more than any count. */
+/** A response that has been pending for this long is reported instead of the counts. */
 const slowResponseMs = 1000;
 
 export class InputCounts {
@@ -26,7 +26,7 @@ export class InputCounts {
     this.#clock = clock;
   }
 
-  /** Takes the lines of inputs of one round trip. */
+  /** Counts the inputs of one round trip, which are grouped by line. */
   sent(lines: readonly (readonly Input[])[]): void {
     this.#latest = { lines, atMs: this.#clock() };
     for (const inputs of lines) {
@@ -42,7 +42,7 @@ export class InputCounts {
     this.#latest = undefined;
   }
 
-  /** Undefined before the first input. */
+  /** Describes the slow response or the busiest node. Returns undefined before the first input. */
   describe(): string | undefined {
     return this.#slowResponse() ?? this.#busiest();
   }

@@ -3,13 +3,19 @@
 import type { Roles } from '#packages/core/roles';
 import type { SystemKind } from '../../system-kind/system.ts';
 
-/** Learners serve clients like any follower. */
+/**
+ * Returns the roles of the nodes, of which the last `learners` do not vote. Learners serve clients
+ * like any follower.
+ */
 export const rolesWithLearners = (nodes: readonly string[], learners = 0): Roles => ({
   servers: nodes,
   voters: nodes.slice(0, nodes.length - learners),
 });
 
-/** What the kind of such a system has beyond the usual. `check` throws RangeError. */
+/**
+ * Returns the fields of a `SystemKind` that fixed learners need. `check` throws RangeError for a
+ * cluster without a voter.
+ */
 export const learnerParts = (learners: number): Pick<SystemKind, 'roles' | 'check'> => ({
   roles: (nodes) => rolesWithLearners(nodes, learners),
   check({ length }) {

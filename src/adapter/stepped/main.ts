@@ -20,12 +20,12 @@ import { UnsupportedUse } from './unsupported.ts';
 
 /** The configuration of the process that runs one stepped node in a real cluster. */
 export interface ServerConfig {
-  /** The library whose protobuf messages the node sends, if any. */
+  /** The Raft library whose protobuf messages the node sends, if any. */
   readonly library?: RaftLibrary | undefined;
   readonly node: Omit<NodeConfig, 'seed' | 'options'>;
 }
 
-/** The settings of one start, which an upgrade changes. */
+/** The settings for one start of the node. An upgrade changes them. */
 export interface ServerStart {
   readonly program: Program;
   readonly options: NodeConfig['options'];
@@ -42,7 +42,10 @@ function flushLog(): void {
   unwritten = '';
 }
 
-/** One write for each turn of the event loop, because every applied entry is a line. */
+/**
+ * Buffers a log line. The log is written once per turn of the event loop, because every applied
+ * entry adds a line.
+ */
 function log(line: string): void {
   if (unwritten === '') setImmediate(flushLog);
   unwritten += `${line}\n`;
@@ -55,7 +58,9 @@ function exit(reason: string): never {
 
 let timer: NodeJS.Timeout | undefined;
 
-/** Replaces the node's timer. Node's own may fire a millisecond early, and is then set again. */
+/**
+ * Replaces the node's timer. A Node.js timer may fire a millisecond early, and is then set again.
+ */
 function setTimer(atMs: number, fire: () => void): void {
   clearTimeout(timer);
   const check = (): void => (performance.now() < atMs ? setTimer(atMs, fire) : fire());
@@ -72,7 +77,7 @@ async function startProgram(): Promise<(line: string) => void> {
   const child = spawn(file, args, { cwd: program.cwd, stdio: ['pipe', 'pipe', 'inherit'] });
   child.on('error', ({ message }) => exit(`cannot start the stepped program: ${message}`));
   child.on('close', (code, signal) => {
-    // The whole process group was asked to stop.
+    // SIGTERM is a regular stop, which was sent to the whole process group.
     if (signal === 'SIGTERM') process.exit(0);
     exit(`the stepped program exited with ${signal ?? `code ${code}`}`);
   });
@@ -105,7 +110,6 @@ await new RunningNode({
     new SteppedReplica(setup, {
       exchange,
       wake,
-      hasTimers: true,
       wakeAfter: (ms) => setTimer(performance.now() + ms, wake),
       log,
       onEvent: (event) => log(eventLine(event)),
@@ -113,7 +117,7 @@ await new RunningNode({
   typeOf: (message) => messageTypeOf(message, library),
   log,
   onFatal({ message }) {
-    // A panic is in the log already.
+    // A panic has already been logged.
     if (message.startsWith(fatalMarks.invariant)) process.exit(2);
     exit(message);
   },

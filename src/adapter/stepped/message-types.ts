@@ -1,4 +1,7 @@
-/** The types by which the messages of stepped nodes are counted, and chosen by faults. */
+/**
+ * Determines the types of a stepped node's messages, by which statistics count them and faults
+ * select them.
+ */
 
 import { untyped } from '#packages/core/metrics/traffic';
 import { namedMessage } from '#reports/trace/message-text';
@@ -10,13 +13,16 @@ import { opened } from '../../system-kind/messages/values.ts';
 import type { System } from '../system.ts';
 import { Payload } from './payload.ts';
 
-/** Undefined unless the value is a string, and `library` has a protobuf to decode it with. */
+/**
+ * Returns the types in a base64 protobuf message, or undefined if the value is not a string or no
+ * `library` is known.
+ */
 function protobufTypesIn(value: unknown, library: RaftLibrary | undefined): string[] | undefined {
   if (typeof value !== 'string' || !library) return undefined;
   return raftMessagesIn(library, Buffer.from(value, 'base64')).map(({ type }) => type);
 }
 
-/** The one type under which a message is counted, even if it is a batch. */
+/** Returns the single type under which a message is counted, even if it is a batch. */
 export function messageTypeOf(sent: PeerMessage, library: RaftLibrary | undefined): string {
   if (sent.kind !== 'algorithm' || !(sent.message instanceof Payload)) return sent.kind;
   const value = opened(sent.message.value);
@@ -24,7 +30,7 @@ export function messageTypeOf(sent: PeerMessage, library: RaftLibrary | undefine
   return protobufTypesIn(value, library)?.[0] ?? untyped.undecoded;
 }
 
-/** Returns a function that lists the types in a message, any of which a fault may choose. */
+/** Returns a function that lists all types in a message. A fault may select it by any of them. */
 export function messageTypesIn({ events }: System): (sent: PeerMessage) => readonly string[] {
   const library = libraryOf(Object(events).messages);
   return (sent) => {

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import type { Program } from './builds.ts';
 
 /**
- * A module's effects go to descriptor 3, so that its library may print to descriptor 1. The shell
- * arranges that, because Node has no `dup2`.
+ * A module writes its effects to descriptor 3, so that its library may print to descriptor 1. A
+ * shell sets up that redirection, because Node.js has no `dup2`.
  */
 const redirection = ['/bin/sh', '-c', 'exec "$@" 3>&1 1>&2', 'sh'];
 

@@ -17,7 +17,8 @@ import { type TsxProject, tsxProject } from '../../sim/runtime/loader/tsconfig.t
 
 /** Returns the TypeScript settings of the module's project, or defaults if they cannot be read. */
 export function projectOf(module: string): TsxProject {
-  // The glue is that of the running Dissent, whether or not the project has installed one.
+  // The glue always comes from the running Dissent, whether or not the project has installed a
+  // copy.
   const provided = new Map(
     ['dissent/node', 'dissent/async-node'].map((name) => [name, pathOf(import.meta.resolve(name))]),
   );
@@ -26,7 +27,7 @@ export function projectOf(module: string): TsxProject {
     return { ...project, key: `stepped ${project.key}`, isLenient: true, provided };
   } catch (error) {
     if (!(error instanceof BadInput)) throw error;
-    // Most modules need no setting, so a base that is not installed must not stop them.
+    // Most modules need no settings, so a base tsconfig that is not installed must not stop them.
     return { key: 'stepped', compilerOptions: {}, isLenient: true, provided };
   }
 }
@@ -36,7 +37,10 @@ interface Compiled {
   readonly source: string;
 }
 
-/** A running node may load a module, and its glue would refuse the compiler's thread and cache. */
+/**
+ * Runs the compiler outside any node's async context. A running node may load a module, and its
+ * glue would refuse the compiler's thread and cache files.
+ */
 const transformOutsideNodes = AsyncLocalStorage.bind(transformCached);
 
 function compile(file: string, { compilerOptions }: TsxProject): Compiled {
@@ -58,7 +62,7 @@ function compile(file: string, { compilerOptions }: TsxProject): Compiled {
     if (type !== 'module')
       return { format: 'commonjs', source: transform({ format: 'cjs', define }) };
   } catch (error) {
-    // Otherwise it may have a top-level `await`.
+    // A file of no declared type may have a top-level `await`, so it is retried as an ES module.
     if (type === 'commonjs') throw error;
   }
   return { format: 'module', source: transform({ format: 'esm' }) };
@@ -66,10 +70,13 @@ function compile(file: string, { compilerOptions }: TsxProject): Compiled {
 
 const isTypeScript = (file: string): boolean => /\.(?:[cm]?ts|[jt]sx)$/.test(file);
 
-/** A name, or a module of JavaScript all of whose names are exported. */
+/** An exported name, or a JavaScript module all of whose names are re-exported. */
 type Export = string | { readonly from: string };
 
-/** From esbuild's annotation. Node would look for those of `export *` in the uncompiled file. */
+/**
+ * Returns a file's exports, from the annotation in esbuild's output. Node.js cannot do this itself,
+ * because it would follow an `export *` into the uncompiled file.
+ */
 function exportsOf(file: string, project: TsxProject, seen = new Set<string>()): Export[] {
   if (seen.has(file)) return [];
   if (!isTypeScript(file)) return [{ from: isBuiltin(file) ? file : pathToFileURL(file).href }];
@@ -85,7 +92,10 @@ function exportsOf(file: string, project: TsxProject, seen = new Set<string>()):
 
 const facadeSuffix = '?exports';
 
-/** An ES module with the exports of JSON, or of TypeScript that becomes CommonJS. */
+/**
+ * Returns the source of an ES module that re-exports the contents of a JSON file, or of a
+ * TypeScript file that is compiled to CommonJS.
+ */
 const facadeOf = (file: string, exports: readonly Export[]): string =>
   [
     "import { createRequire } from 'node:module';",
@@ -103,7 +113,10 @@ const fieldsOf = (json: string): string[] =>
     /^(?!default$)[A-Za-z_$][\w$]*$/.test(name),
   );
 
-/** Node wants an attribute for an import of JSON, and finds no names in compiled TypeScript. */
+/**
+ * Returns whether an import needs `facadeOf`. Node.js requires an attribute on an import of JSON,
+ * and finds no named exports in TypeScript that is compiled to CommonJS.
+ */
 const needsFacade = (file: string, project: TsxProject, attributes?: ImportAttributes): boolean =>
   file.endsWith('.json')
     ? attributes?.type === undefined
@@ -116,7 +129,8 @@ const pathOf = (url = ''): string => (url.startsWith('file:') ? fileURLToPath(ur
 let areHooksOff = false;
 
 /**
- * Loads code of the harness into a module's process, where the project's settings must not apply.
+ * Loads code of the harness into a module's process with the hooks disabled, because the project's
+ * settings must not apply to it.
  */
 export function withoutHooks<T>(load: () => Promise<T>): Promise<T> {
   areHooksOff = true;

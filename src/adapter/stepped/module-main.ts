@@ -1,6 +1,6 @@
 /**
- * A stepped module as an ordinary program: `module-main.ts FILE`. It writes its effects to
- * descriptor 3, and exits when stdin closes.
+ * Runs a stepped module as an ordinary program: `module-main.ts FILE`. The process writes the
+ * effects to descriptor 3, and exits when stdin closes.
  */
 
 import fs from 'node:fs';
@@ -12,19 +12,22 @@ import { lineHandlerOf, type Step, stepOf, withSeededRandom } from './module.ts'
 import { importModule, withoutHooks } from './module-loader.ts';
 import { outputMark } from './output-marks.ts';
 
-// The async glue replaces the module's functions.
+// The original functions are saved here, because the async glue replaces those of `node:fs`.
 const { writeFileSync, writeSync } = fs;
 const respond = (line: string): void => writeFileSync(3, line);
 const print = process.stderr.write.bind(process.stderr);
 
-/** The node whose turn it is. */
+/** The node whose inputs the module is handling. */
 let current = 'any node';
-/** Whether it has printed. A turn without output needs no mark, which saves a write. */
+/**
+ * Whether the current node's output mark has been printed. A node that prints nothing needs no
+ * mark, which saves a write.
+ */
 let isMarked = false;
 let explorer: typeof import('./explorer/in-module.ts') | undefined;
 
 function onTurn(node: string): void {
-  // Output that bypasses the streams must not count for the previous node.
+  // Output that bypasses the streams must not be attributed to the previous node.
   if (isMarked) print(outputMark('any node'));
   [current, isMarked] = [node, false];
 }
@@ -38,7 +41,8 @@ for (const stream of [process.stdout, process.stderr]) {
   };
 }
 
-// No node gets a signal, and its handler would keep each crashed incarnation in memory.
+// Signal handlers are ignored: no node gets a signal, and a handler would keep each crashed
+// incarnation in memory.
 for (const name of ['on', 'addListener', 'prependListener'] as const) {
   const add = process[name].bind(process);
   process[name] = (event: string | symbol, listener: unknown) =>
@@ -64,7 +68,10 @@ async function load(file: string): Promise<unknown> {
 const loaded = await load(process.argv[2] ?? '');
 const handle = lineHandlerOf(loaded, true, onTurn);
 
-/** Runs the episodes of a search in this process. Dissent's glue has a path without promises. */
+/**
+ * Runs a batch of a search's episodes in this process. It prefers `step.sync`, the path without
+ * promises that Dissent's glue offers.
+ */
 async function search(line: string): Promise<void> {
   if (explorer === undefined) {
     explorer = await withoutHooks(() => import('./explorer/in-module.ts'));
@@ -76,7 +83,7 @@ async function search(line: string): Promise<void> {
     respond(`[${JSON.stringify(result)}]\n`);
 }
 
-// The cache is otherwise written at exit, and this process is killed.
+// The compile cache is otherwise written at exit, but this process is usually killed.
 flushCompileCache();
 for await (const line of createInterface({ input: process.stdin }))
   if (line.startsWith('{')) await search(line);

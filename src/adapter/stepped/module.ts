@@ -1,4 +1,6 @@
-/** A stepped program that is a module: its default export maps inputs to effects. */
+/**
+ * Calls a stepped program that is a JavaScript module, whose default export maps inputs to effects.
+ */
 
 import { mix, unit } from '../../sim/mix.ts';
 import type { Input } from './contract.ts';
@@ -9,7 +11,10 @@ export type Step = (inputs: readonly Input[]) => unknown;
 /** Called before the module handles the inputs of a node. */
 type OnTurn = (node: string) => void;
 
-/** The first value that JSON would silently change, and its path. */
+/**
+ * Describes the first nested value that JSON cannot encode faithfully, with its path. Returns
+ * undefined if there is none.
+ */
 function unencodable(value: unknown): string | undefined {
   if (typeof value === 'bigint') return ' is a BigInt';
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : ` is ${value}`;
@@ -35,18 +40,19 @@ const lineOf = (effects: unknown): string =>
   `${JSON.stringify(Array.isArray(effects) ? effects.map(encodable) : (effects ?? null))}\n`;
 
 /**
- * Calls it for one node at a time, while `Math.random` follows the `seed` of that node. The result
- * is a promise only if the module returns one.
+ * Wraps a step function so that it is called for one node at a time, while `Math.random` follows
+ * that node's `seed`. The wrapper returns a promise only if the module does.
  */
 export function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
   const generators = new Map<string, () => number>();
-  // Simulated processes share the object, but each has its own global variable.
+  // The global variable is replaced instead of `Math.random`, because simulated processes share the
+  // `Math` object but each has its own globals.
   const original = Math;
   const seeded: Math = Object.create(original);
   function restore(): void {
     globalThis.Math = original;
   }
-  function turn(own: readonly Input[]): unknown {
+  function stepOneNode(own: readonly Input[]): unknown {
     const first = own[0] as Input;
     let drawn = 0;
     if (first.type === 'start') generators.set(first.node, () => unit(mix(first.seed, ++drawn)));
@@ -61,12 +67,12 @@ export function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
       if (result === undefined || Array.isArray(result)) restore();
     }
   }
-  function turns(groups: readonly (readonly Input[])[], effects: unknown[]): unknown {
+  function stepEachNode(groups: readonly (readonly Input[])[], effects: unknown[]): unknown {
     for (let i = 0; i < groups.length; i += 1) {
-      const result = turn(groups[i] ?? []);
+      const result = stepOneNode(groups[i] ?? []);
       if (!Array.isArray(result)) {
         const rest = (later: unknown): unknown =>
-          Array.isArray(later) ? turns(groups.slice(i + 1), effects.concat(later)) : later;
+          Array.isArray(later) ? stepEachNode(groups.slice(i + 1), effects.concat(later)) : later;
         return (result as Promise<unknown>).then(rest);
       }
       for (const effect of result) effects.push(effect);
@@ -74,21 +80,21 @@ export function withSeededRandom(step: Step, onTurn?: OnTurn): Step {
     return effects;
   }
   return (inputs) => {
-    if (inputs.length === 1) return turn(inputs);
+    if (inputs.length === 1) return stepOneNode(inputs);
     const groups: Input[][] = [];
     for (const input of inputs) {
       const own = groups.find((group) => group[0]?.node === input.node);
       if (own) own.push(input);
       else groups.push([input]);
     }
-    return turns(groups, []);
+    return stepEachNode(groups, []);
   };
 }
 
-/** The default export of a module. Throws ContractError. */
+/** Returns the step function, which is the module's default export. Throws ContractError. */
 export function stepOf(exports: unknown): Step {
   const exported = Object(exports).default;
-  // CommonJS that was compiled from an ES module has one more level.
+  // CommonJS that was compiled from an ES module nests the default export one level deeper.
   const own: unknown = Object(exported).default ?? exported;
   if (typeof own === 'function') return own as Step;
   throw new ContractError('is a module whose default export is no function');

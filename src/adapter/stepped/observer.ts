@@ -1,6 +1,10 @@
 /**
- * Reports the logs, events, messages and disk operations of simulated stepped nodes, in the form
- * that those of any simulated program have.
+ * Reports the logs, events, messages and disk operations of simulated stepped nodes, in the same
+ * form as those of any other simulated program.
+ *
+ * It feeds three consumers: `recorder` derives the protocol events that invariants check, `record`
+ * writes the event log for reports, and `onNodeEvent` fires the triggers of faults. In this file a
+ * stall is an injected delay of a goroutine.
  */
 
 import { discardKindOf } from '#nemesis/world/discarded';
@@ -28,15 +32,21 @@ import { StepDetector } from './step-detector.ts';
 const loggedCharacters = 2000;
 const noLine = { timeNs: 0, text: '' };
 
-/** `main.go` and the state machine stall even if the library behind them cannot. */
+/**
+ * Returns whether the site of a goroutine delay lies in the algorithm. Sites in `main.go` and the
+ * state machine do not count, since they can be delayed even if the algorithm's library cannot.
+ */
 const isInAlgorithm = (site: string): boolean => /\((?!main\.go:)[^()]+:\d+\)/.test(site);
 
 export interface ObserverParts {
   readonly recorder: EventRecorder;
+  /** Receives each message for the protocol rules, if the adapter maps messages. */
   readonly sink: MessageSink | undefined;
   readonly roleIn?: ReplicaParts['roleIn'];
   readonly record: RecordEvent | undefined;
+  /** Keeps the bytes of each message, for reports and for inferring a mapping. */
   readonly capture: MessageCapture | undefined;
+  readonly spool?: string | undefined;
   /** Whether the program has its own clients. */
   readonly hasClients?: boolean;
   /** Whether the nodes' logs have a line for each event. */
@@ -44,7 +54,9 @@ export interface ObserverParts {
   readonly electionTimeoutMs: number;
   readonly nowNs: () => number;
   readonly onNodeEvent: (event: NodeEvent) => void;
-  /** Gets each kind of effect and each type of message, in words. */
+  /**
+   * Called with a description of each kind of effect and each type of message that a node produces.
+   */
   readonly onActivity: ((node: string, what: string) => void) | undefined;
 }
 
@@ -60,9 +72,9 @@ const changes: Partial<Record<SimEvent['kind'], Change>> = {
 export class NodeObserver {
   /** The nodes that have written a record. */
   readonly writers = new Set<string>();
-  /** The stalls of the algorithm's goroutines so far. */
+  /** How often the algorithm's goroutines have been delayed so far. */
   stalls = 0;
-  /** Defined if a program has its own clients, and people will read the run. */
+  /** Logs what a program's own clients do. It exists only if the run's event log is recorded. */
   readonly trail: ClientTrail | undefined;
   readonly #parts: ObserverParts;
   readonly #logs = new Map<string, SimLog>();
@@ -81,30 +93,28 @@ export class NodeObserver {
   }
 
   /**
-   * By node: the highest index that it has applied or installed. A restart does not lower it,
-   * because a node need not report what it has recovered.
+   * The highest index that each node has applied or installed. A restart does not lower it, because
+   * a node need not report what it has recovered.
    */
   get applied(): ReadonlyMap<string, number> {
     return this.#applied;
   }
 
-  /** The latest stacks of the running nodes that report them. */
+  /** Returns the latest stacks of the running nodes that report them. */
   threads(): NodeThreads[] {
     return [...this.#stacks].map(([node, stacks]) => threadsOf(node, stacks));
   }
 
   logOf(node: string): SimLog {
-    const log = this.#logs.get(node) ?? new SimLog(() => noLine);
+    const log = this.#logs.get(node) ?? new SimLog(() => noLine, this.#parts.spool);
     this.#logs.set(node, log);
     return log;
   }
 
-  /** Returns what the new incarnation reports to. */
+  /** Notes the start of a node, and returns the callbacks to which its new incarnation reports. */
   started(
     node: string,
-  ): Required<
-    Omit<ReplicaParts, 'exchange' | 'wake' | 'wakeAfter' | 'hasTimers' | 'stalls' | 'reply'>
-  > {
+  ): Required<Omit<ReplicaParts, 'exchange' | 'wake' | 'wakeAfter' | 'stalls' | 'reply'>> {
     const { recorder, printsEvents, onNodeEvent, onActivity } = this.#parts;
     this.logOf(node).startProcess();
     recorder.started(node);
@@ -137,7 +147,7 @@ export class NodeObserver {
     };
   }
 
-  /** Of a process or a disk. */
+  /** Records an event of a node's process or disk. */
   witness(event: SimEvent): void {
     if (!('node' in event)) return;
     const { record, onNodeEvent } = this.#parts;
@@ -158,7 +168,10 @@ export class NodeObserver {
     } else record?.(node, 'process', kind === 'ended' ? 'exited' : kind, { change: changes[kind] });
   }
 
-  /** The arrow of a message ends at its first arrival. */
+  /**
+   * Records a duplicate delivery as an event of its own, because a message's arrow in a report ends
+   * at its first arrival.
+   */
   redelivered(from: string, to: string, body: string): void {
     this.#parts.record?.(from, 'duplicate', shorten(body, loggedCharacters), { to });
   }
@@ -172,7 +185,8 @@ export class NodeObserver {
     if (effect.type !== 'apply' && effect.type !== 'snapshot') return;
     const { node, index } = effect;
     if (effect.type === 'apply') this.#highestApplied = Math.max(this.#highestApplied, index);
-    // A snapshot may end in entries that no node reports, such as those of new leaders.
+    // The index is capped, because a snapshot may end in entries that no node reports as applied,
+    // such as the no-ops of new leaders.
     const reached = Math.min(index, this.#highestApplied);
     if (reached >= (this.#applied.get(node) ?? 0)) this.#applied.set(node, reached);
   }
@@ -192,12 +206,15 @@ export class NodeObserver {
     return () => {
       for (const receipt of receipts) receipt.arrive('now');
       delivered?.();
-      // A duplicate must not move the arrival of its original.
+      // A duplicate must not change the recorded arrival time of its original.
       delivered = undefined;
     };
   }
 
-  /** Reports and proposed mappings then decode it like a datagram of any program. */
+  /**
+   * Records a message like a datagram of any other program, so that reports and proposed mappings
+   * can decode it. Returns the function that records its arrival.
+   */
   #record(from: string, to: string, body: Payload): () => void {
     const { text, value } = body;
     const { record, capture } = this.#parts;
@@ -206,8 +223,12 @@ export class NodeObserver {
       binary && binary.toString('base64') === value
         ? binary
         : Buffer.from(typeof value === 'string' ? value : text);
-    const write = capture?.add({ from, to, wireBytes: wireBytesOf(body) }, bytes);
-    const delivered = record?.(from, 'message', shorten(text, loggedCharacters), { to, write });
+    const captured = capture?.add({ from, to, wireBytes: wireBytesOf(body) }, bytes);
+    const delivered = record?.(from, 'message', shorten(text, loggedCharacters), {
+      to,
+      ...captured,
+    });
+    const write = captured?.write;
     return () => {
       delivered?.();
       if (write !== undefined) capture?.delivered(write, bytes.length);

@@ -1,4 +1,7 @@
-/** The lines on stderr with which a process of several nodes says whose output follows. */
+/**
+ * An output mark is a line on stderr with which a process that hosts several nodes says which of
+ * them prints the following output.
+ */
 
 const marks = /dissent: output of (\w+|a crashed node|any node)\n/g;
 
@@ -10,13 +13,13 @@ export const outputMark = (node: string): string => `dissent: output of ${node}\
 /** Removes the lines of `outputMark` from a program's output. */
 export const withoutMarks = (text: string): string => text.replace(marks, '');
 
-/** Whether the last mark of a program's output is that of a crashed node. */
+/** Returns whether the end of a program's output comes from the cleanup of a crashed node. */
 export const endsInCleanup = (output: string): boolean =>
   [...output.matchAll(marks)].at(-1)?.[1] === crashedNode;
 
 /** A part of a program's output, and the node that printed it. */
 export interface Printed {
-  /** Undefined if no mark names it. */
+  /** The node that printed the text, or undefined if no mark names one. */
   readonly node: string | undefined;
   readonly text: string;
 }

@@ -1,6 +1,6 @@
 /**
- * What the processes of one simulated test have printed or asserted, and the logs to which it
- * belongs.
+ * Collects what the processes of one simulated test print and assert, and adds the output to the
+ * logs of the right nodes.
  */
 
 import { type Assertion, type AssertionLog, keepFirst } from '#checkers/assertions';
@@ -15,16 +15,15 @@ export interface OutputParts {
   readonly logOf: (node: string) => SimLog;
   readonly nowNs: () => number;
   readonly assertions: AssertionLog;
-  /** Whether what a node prints as it starts may come from its crashed incarnation. */
-  readonly hasUnmarkedCleanup?: boolean;
+  readonly spool?: string | undefined;
 }
 
 export class ProgramOutput {
-  /** The end of all output, for `program.log`. */
+  /** The tail of all output, which is stored as `program.log`. */
   text = '';
   /** Whether any process has responded. Until then, a failure says nothing about the algorithm. */
   hasResponded = false;
-  /** The lines whose node is unknown, if there are any. */
+  /** The log of the lines whose node is unknown. It is created with the first such line. */
   sharedLog: SimLog | undefined;
   readonly #parts: OutputParts;
 
@@ -32,29 +31,25 @@ export class ProgramOutput {
     this.#parts = parts;
   }
 
-  get hasUnmarkedCleanup(): boolean {
-    return this.#parts.hasUnmarkedCleanup ?? false;
-  }
-
   append(text: string): void {
     this.text += text;
     if (this.text.length > 2 * keptCharacters) this.text = this.text.slice(-keptCharacters);
   }
 
-  /** `node` is undefined if several may have evaluated it. */
+  /** Records an assertion. `node` is undefined if any of several nodes may have evaluated it. */
   assert(node: string | undefined, assertion: Assertion): void {
     const { assertions, nowNs } = this.#parts;
     keepFirst(assertions, { assertion, node: node ?? steppedMachine, atMs: nowNs() / 1e6 });
   }
 
   /**
-   * Printed lines give no events or triggers, so that printing does not change a run. Clients share
-   * the program's log.
+   * Appends printed text to its node's log. The text yields no events or triggers, so that printing
+   * never changes a run. The output of clients goes to the shared log.
    */
   log({ node: source, text }: Printed): void {
-    const { logOf, nowNs } = this.#parts;
+    const { logOf, nowNs, spool } = this.#parts;
     const node = isClientName(source) ? undefined : source;
-    if (node === undefined) this.sharedLog ??= new SimLog(() => ({ timeNs: 0, text: '' }));
+    if (node === undefined) this.sharedLog ??= new SimLog(() => ({ timeNs: 0, text: '' }), spool);
     const log = node === undefined ? this.sharedLog : logOf(node);
     log?.append(text.endsWith('\n') ? text : `${text}\n`, nowNs());
   }

@@ -6,7 +6,10 @@ import { causeIn } from '../../sim/runtime/exit-reason.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
 import { fileOfFrame, programFrames } from '../../sim/runtime/loader/stacks.ts';
 
-/** A build moves the code that its entry points have in common to `shared`. */
+/**
+ * The folders of Dissent's own code, whose stack frames are skipped. In a build, the code that
+ * several entry points use is in `shared`.
+ */
 const ownFolders = ['.', '../../../sdk/', '../../../shared/'].map((path) =>
   fileURLToPath(new URL(path, import.meta.resolve('#src/adapter/stepped/module-main'))),
 );
@@ -17,7 +20,10 @@ function isInProgram(frame: string): boolean {
   return isAbsolute(file) && /\.[cm]?[jt]s$/.test(file) && !isOwn;
 }
 
-/** Node names a module by its URL, and the simulated runtime by its path. */
+/**
+ * Replaces the file URLs in a stack trace with paths. Node.js names a module by its URL, and the
+ * simulated runtime by its path.
+ */
 const withPaths = (stack: string): string =>
   stack.replace(/file:\/\/\/[^\s()]+/g, (url) => {
     try {

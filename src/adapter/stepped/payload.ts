@@ -1,9 +1,13 @@
 /**
- * The body of a message, or a record. It returns to the program as the text that the program wrote,
- * because a round trip through JavaScript would round integers, turn 1.0 into 1 and reorder keys.
+ * A payload is the body of a message or a written record. The program gets it back as exactly the
+ * text that it wrote, because a round trip through JavaScript would round large integers, turn 1.0
+ * into 1 and reorder keys.
  */
 
-/** Holds the text where a payload passes through JSON that would change it. */
+/**
+ * The field of a wrapper object that carries a payload's text, where serialization would otherwise
+ * change it.
+ */
 const textField = 'dissent:json';
 
 const isWrapper = (value: unknown): value is { readonly [textField]: string } =>
@@ -14,7 +18,7 @@ const withoutSpaces = (text: string): string => text.replaceAll(' ', '');
 /** A message body or a record, which keeps the JSON text that the program wrote. */
 export class Payload {
   readonly text: string;
-  /** For rules and reports. Integers beyond 2^53 are strings. */
+  /** The parsed value, for rules and reports. Integers beyond 2^53 are strings. */
   readonly value: unknown;
 
   constructor(text: string, value: unknown) {
@@ -22,7 +26,9 @@ export class Payload {
     this.value = value;
   }
 
-  /** For Dissent's transport and write-ahead log. */
+  /**
+   * Serializes the payload for Dissent's transport and write-ahead log, without changing its text.
+   */
   toJSON(): unknown {
     const { text, value } = this;
     const isExact = withoutSpaces(JSON.stringify(value)) === withoutSpaces(text);
@@ -47,7 +53,7 @@ const codes = {
   closeObject: 125,
 } as const;
 
-/** The position of the quote that ends the string at `from`. */
+/** Returns the position of the quote that closes the string which opens at `from`. */
 function endOfString(json: string, from: number): number {
   for (let at = json.indexOf('"', from + 1); ; at = json.indexOf('"', at + 1)) {
     let before = at - 1;
@@ -57,7 +63,7 @@ function endOfString(json: string, from: number): number {
 }
 
 /**
- * For each object in a valid JSON array: the text of its field `body`, and of its field `record`.
+ * Returns the exact text of the fields `body` and `record` for each object in a valid JSON array.
  */
 export function payloadTexts(json: string): { body?: string; record?: string }[] {
   const found: ReturnType<typeof payloadTexts> = [];

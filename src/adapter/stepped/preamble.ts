@@ -1,20 +1,26 @@
 /**
- * What a stepped process prints on stdout before its first response. A library may do so while it
- * is initialized, when no glue has run yet that could redirect it.
+ * The preamble is what a stepped process prints on stdout before its first response. A library may
+ * print while it is initialized, before any glue has run that could redirect its output.
  */
 
 import { maxLineLength } from './contract.ts';
 
-/** Glue may put this before its first response, in case earlier output lacks a final newline. */
+/**
+ * Matches three tabs, which a glue may print before its first response in case earlier output lacks
+ * a final newline.
+ */
 const separator = /\t{3}(?=\[[{\]])/;
 
-/** Includes the usual mistakes in a response, so that they are reported without a timeout. */
+/**
+ * Matches the beginning of a response. It also matches the usual malformed ones, so that they are
+ * reported at once instead of causing a timeout.
+ */
 const response = /^\s*(?:(?:\[\s*\]|null|None)\s*$|\[\s*\{\s*["']|\{(?=.*"type")(?=.*"node"))/;
 
 /** Removes from stdout what a process prints before its first response. */
 export class Preamble {
   readonly #print: (text: string) => void;
-  /** Undefined once the first response has begun. */
+  /** The incomplete last line of the preamble, or undefined once the first response has begun. */
   #unfinished: string | undefined = '';
 
   constructor(print: (text: string) => void) {

@@ -1,9 +1,11 @@
-/** The harness's end of the pipes to a stepped program, whatever runs its process. */
+/**
+ * Handles a stepped program's output, assertions, timeout and exit, whether its process is ordinary
+ * or simulated.
+ */
 
 import type { Assertion } from '#checkers/assertions';
 import { codeOf, withCode } from '#packages/core/error-code';
 import { GlueFailure, Untestable } from '#packages/core/errors';
-import { cleanupMarks } from '#packages/core/log-marks';
 import { causeIn } from '../../sim/runtime/exit-reason.ts';
 import { crashIn } from '../../sim/runtime/go/traces.ts';
 import { type Effect, type Input, maxLineLength } from './contract.ts';
@@ -13,8 +15,11 @@ import type { ProgramOutput } from './output.ts';
 import { endsInCleanup, splitAtMarks, withoutMarks } from './output-marks.ts';
 import { UnsupportedUse } from './unsupported.ts';
 
-/** Go ends the process if a channel or timer of one async node is used outside that node. */
-const sharedInGo = /^fatal error: .*synctest.*bubble.*/m;
+/**
+ * Matches the fatal error with which Go ends the process if a channel or timer of one async node is
+ * used outside that node.
+ */
+const synctestBubbleError = /^fatal error: .*synctest.*bubble.*/m;
 
 const tailCharacters = 8000;
 
@@ -23,7 +28,7 @@ export interface ProgramHooks extends Omit<ExchangeParts, 'write' | 'onEffects'>
   readonly onError: (error: ContractError) => void;
 }
 
-/** The error that ends the test. `file` is the adapter. */
+/** Converts a ContractError to the error that ends the test. `file` is the adapter's path. */
 export const testErrorOf = (file: string, error: ContractError): Error =>
   withCode(
     codeOf(error),
@@ -32,24 +37,28 @@ export const testErrorOf = (file: string, error: ContractError): Error =>
 
 export interface RunningProgram {
   readonly exchange: Exchange;
-  /** `isSound`: the test has ended without a failure of the program. */
-  close(isSound: boolean): void;
+  /**
+   * Stops using the program. `isHealthy` says that the test ended without a failure of the program.
+   */
+  close(isHealthy: boolean): void;
 }
 
 /** The harness's end of the pipes to a stepped program. */
-export class ProgramEnd {
+export class ProgramPipes {
   readonly exchange: Exchange;
-  /** False if it may also get what the processes of other nodes print. */
+  /**
+   * Whether all output comes from this process. If not, some may come from other nodes' processes.
+   */
   hasOwnOutput = true;
-  /** Whether the process may still hold the nodes of an earlier test. */
-  isReused = false;
   readonly #hooks: ProgramHooks;
-  readonly #started = new Set<string>();
-  /** Since the last line of inputs. */
+  /** The tail of what the program has printed since the last line of inputs. */
   #recentOutput = '';
-  /** The output since the last response. If none follows, the crash quotes its end instead. */
+  /**
+   * The output since the last response, which the next response adds to the logs. If none follows,
+   * the crash quotes the output's tail instead.
+   */
   #unlogged = '';
-  /** Since the last response. */
+  /** The assertions that were reported since the last response. */
   readonly #assertions: Assertion[] = [];
 
   constructor(hooks: ProgramHooks, write: (line: string) => void) {
@@ -64,7 +73,7 @@ export class ProgramEnd {
     });
   }
 
-  /** Takes its stdout. */
+  /** Handles a chunk of the program's stdout. */
   read(text: string): void {
     try {
       this.exchange.read(text);
@@ -75,7 +84,7 @@ export class ProgramEnd {
     }
   }
 
-  /** Takes its stderr. */
+  /** Handles a chunk of the program's stderr. */
   print(text: string): void {
     if (text === '') return;
     const plain = withoutMarks(text);
@@ -84,40 +93,35 @@ export class ProgramEnd {
     if (this.#unlogged.length <= maxLineLength) this.#unlogged += text;
   }
 
-  /** `isInOrder`: `print` has got all that the program printed before it, and nothing else. */
+  /**
+   * Notes an assertion. `isInOrder` says that `print` has received everything that the program
+   * printed before this assertion, and nothing later.
+   */
   assert(assertion: Assertion, isInOrder = false): void {
     const mayBeCleanup = isInOrder && endsInCleanup(this.#unlogged);
     this.#assertions.push(mayBeCleanup ? { ...assertion, mayBeCleanup } : assertion);
   }
 
   #onEffects(effects: readonly Effect[], inputs: readonly Input[]): void {
-    const mayBeCleanup = this.#hooks.output.hasUnmarkedCleanup && this.#replacesNode(inputs);
-    this.#logOutput(effects, inputs, mayBeCleanup);
-    this.#logAssertions(inputs, mayBeCleanup);
+    this.#logOutput(effects, inputs);
+    this.#logAssertions(inputs);
   }
 
-  #replacesNode(inputs: readonly Input[]): boolean {
-    const starting = inputs.filter(({ type }) => type === 'start').map(({ node }) => node);
-    const replaces = starting.some((node) => this.isReused || this.#started.has(node));
-    for (const node of starting) this.#started.add(node);
-    return replaces;
-  }
-
-  #logAssertions(inputs: readonly Input[], mayBeCleanup: boolean): void {
+  #logAssertions(inputs: readonly Input[]): void {
     if (this.#assertions.length === 0) return;
     const active = new Set(inputs.map(({ node }) => node));
     const [node] = this.hasOwnOutput && active.size === 1 ? active : [];
-    for (const one of this.#assertions.splice(0))
-      this.#hooks.output.assert(node, mayBeCleanup ? { ...one, mayBeCleanup } : one);
+    for (const one of this.#assertions.splice(0)) this.#hooks.output.assert(node, one);
   }
 
-  #logOutput(effects: readonly Effect[], inputs: readonly Input[], mayBeCleanup: boolean): void {
+  #logOutput(effects: readonly Effect[], inputs: readonly Input[]): void {
     const printed = this.#unlogged;
     if (printed === '') return;
     this.#unlogged = '';
     if (printed.length > maxLineLength)
       throw new ContractError(`printed more than ${maxLineLength / 2 ** 20} MiB in one step`);
-    // Rust also prints a panic, which its effect adds to the log of the right node.
+    // Rust also prints a panic. That copy is dropped, because the effect adds the panic to the
+    // right node's log.
     const panic = effects.find((one) => one.type === 'panic');
     const end = panic?.type === 'panic' ? `\n${printed}`.indexOf(`\n${panic.text}`) : -1;
     const active = [...new Set(inputs.map(({ node }) => node))];
@@ -125,15 +129,13 @@ export class ProgramEnd {
       const source = active.find((one) => one === node || active.length === 1);
       this.#hooks.output.log({
         node: this.hasOwnOutput ? source : undefined,
-        text: mayBeCleanup
-          ? [cleanupMarks.begin, text.trimEnd(), cleanupMarks.end].join('\n')
-          : text,
+        text,
       });
     }
   }
 
   timedOut(limit: string): void {
-    this.#logAssertions([], false);
+    this.#logAssertions([]);
     const problem = `did not respond to its inputs within ${limit}`;
     if (this.#hooks.output.hasResponded) return this.exchange.crash(`the program ${problem}`);
     this.#hooks.onError(
@@ -144,11 +146,13 @@ export class ProgramEnd {
     );
   }
 
-  /** `describe` gives the reason if the output shows no panic. */
+  /**
+   * Handles the exit of the process. `describe` supplies the reason if the output shows no panic.
+   */
   exited(describe: (output: string) => string): void {
     const [recent, { output, onError }] = [this.#recentOutput, this.#hooks];
-    this.#logAssertions([], false);
-    const shared = sharedInGo.exec(output.text);
+    this.#logAssertions([]);
+    const shared = synctestBubbleError.exec(output.text);
     if (shared) {
       const text = crashIn(shared.input.slice(shared.index)) ?? shared[0];
       return onError(new UnsupportedUse({ node: 'a node', what: 'thread', text }));

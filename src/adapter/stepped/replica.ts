@@ -1,7 +1,13 @@
 /**
- * A stepped node as a `Replica`, which the step loop runs, and in both worlds the driver, transport
- * and write-ahead log of the built-in algorithms. Its program responds later and in batches, so a
- * step only submits its input. The effects are returned by the tick that `wake` asks for.
+ * Adapts a stepped node to the `Replica` interface. The step loop runs it, and so do the driver,
+ * transport and write-ahead log of the built-in algorithms, both real and simulated.
+ *
+ * The program responds later and in batches, so `step` only submits an input. When the effects
+ * arrive, `wake` asks the driver for a tick, and the `step` of that tick returns them.
+ *
+ * No message or response leaves the node before the blocking writes that precede it are durable. In
+ * this file a stall is an injected delay of a goroutine, which the program's glue (its SDK code)
+ * performs.
  */
 
 import type { ClientResponse } from '#packages/core/kv/command';
@@ -15,7 +21,6 @@ import type {
 } from '../../builtin/consensus/replica.ts';
 import type { Goroutines } from '../../sim/options.ts';
 import { isClientName } from './clients/contract.ts';
-import { missedTimeoutsMax } from './clock.ts';
 import { contractVersion, type Effect, type Request } from './contract.ts';
 import type { EventEffect } from './events.ts';
 import type { Exchange, Receiver } from './exchange.ts';
@@ -23,8 +28,12 @@ import type { StackCounts } from './go/stacks.ts';
 import type { Payload } from './payload.ts';
 import type { RoleReader } from './sent-roles.ts';
 import type { StepDetector } from './step-detector.ts';
+import { type Deadlines, NodeTimer } from './timer.ts';
 
-/** JSON omits the function, and a simulated link passes it on. */
+/**
+ * A message with a callback for its arrival. A simulated link keeps the callback, and JSON on a
+ * real link drops it.
+ */
 type Envelope = Extract<PeerMessage, { kind: 'algorithm' }> & {
   readonly onArrival?: (() => void) | undefined;
 };
@@ -32,27 +41,34 @@ type Envelope = Extract<PeerMessage, { kind: 'algorithm' }> & {
 export interface ReplicaParts {
   readonly exchange: Exchange;
   readonly detector?: StepDetector;
-  /** Has the driver tick, unless the node is paused or down. */
+  /** Asks the driver for a tick, unless the node is paused or down. */
   wake(): void;
-  /** Whether the node may ask for a `wake` input. */
-  readonly hasTimers: boolean;
   /**
-   * Has `wake` called after this delay, for a driver whose own ticks are too coarse for a timer.
+   * Asks for a call of `wake` after this delay. A driver needs it if its own ticks are too coarse
+   * for a timer.
    */
   wakeAfter?(ms: number): void;
-  /** Only for a glue that can stall its goroutines. `current` is undefined while it must not. */
+  /**
+   * The settings for delaying goroutines, if the glue supports that. `current` returns undefined
+   * while delays are disabled.
+   */
   readonly stalls?: { current(): Goroutines | undefined; readonly fifo: boolean } | undefined;
   onStall?(site: string, ms: number): void;
   log(line: string): void;
   onEvent(event: EventEffect): void;
-  /** Only for a node that reports no roles. */
+  /** Infers the node's role from its messages. It is set only if the node reports no roles. */
   readonly roleIn?: RoleReader | undefined;
-  /** Before the write is durable, because a crash may keep it all the same. */
+  /**
+   * Called for a write that replaces all records. It is called before that write is durable,
+   * because a crash may keep the write all the same.
+   */
   onReplace?(): void;
   onStacks?(stacks: StackCounts): void;
-  /** Only for a program with its own clients: takes a message to one. */
+  /** Sends a message to one of the program's own clients. It is set only if the program has any. */
   readonly reply?: ((client: string, body: Payload) => void) | undefined;
-  /** The result is called whenever the message arrives. */
+  /**
+   * Called when a message is sent. The function that it returns is called at each of its arrivals.
+   */
   onSend?(to: string, body: Payload): Envelope['onArrival'];
 }
 
@@ -60,16 +76,14 @@ type Setup = Pick<ReplicaSetup, 'options' | 'durable' | 'random' | 'nowMs'> & {
   readonly config: Pick<ReplicaSetup['config'], 'self' | 'members' | 'timing'>;
 };
 
-/** A process that is already running, because an episode has started it. */
+/** The state of a node that is already running, because an episode has started it. */
 export interface Running extends Pick<Status, 'role' | 'term'> {
   readonly members: readonly string[] | undefined;
-  /** On its clock. */
-  readonly nextTickMs: number;
-  readonly timerMs: number;
-  /** Those that have not been performed yet. */
+  readonly deadlines: Deadlines;
+  /** The effects that the node has returned, and that have not been performed yet. */
   readonly effects: readonly Effect[];
-  /** The `synced` inputs that it has yet to get. */
-  readonly owedSyncs: number;
+  /** The number of `synced` inputs that the node has yet to receive. */
+  readonly unreportedSyncs: number;
 }
 
 type Output = Exclude<Effect, { type: 'write' | 'log' | 'panic' | 'stacks' | 'stall' | 'timer' }>;
@@ -84,33 +98,32 @@ export class Panic extends Error {}
 export class SteppedReplica implements Replica, Receiver {
   readonly #parts: ReplicaParts;
   readonly #node: string;
-  readonly #tickMs: number;
-  readonly #ticksMax: number;
-  #nextTickMs: number;
-  /** When the node wants a `wake` input, on its clock. */
-  #timerMs = Infinity;
+  readonly #timer: NodeTimer;
   #now: number;
   #status: Status;
-  /** By `id`: each request with the driver's number for it. */
+  /** The pending requests by `id`, each with the driver's own number for it. */
   readonly #pending = new Map<number, { readonly request: RequestId; readonly body: Request }>();
   #received: Effect[] = [];
-  /** The outputs that follow a blocking write, until that is durable. */
+  /** The outputs that wait for a blocking write. `after` is the sequence number of that write. */
   readonly #held: { readonly after: number; readonly output: Output }[] = [];
   readonly #asyncWrites: number[] = [];
   #lastWrite = 0;
   #lastBlockingWrite = 0;
-  #durable = 0;
-  /** The rates that the glue has. */
-  #goroutines: Goroutines | null | undefined;
+  #lastDurableWrite = 0;
+  /** The rates of goroutine delays that were last sent to the glue, or null if they are unknown. */
+  #sentDelayRates: Goroutines | null | undefined;
 
-  /** The setup's `heartbeatMs` is the interval of ticks. */
+  /**
+   * The setup's `heartbeatMs` is the interval between ticks. If `running` is given, the replica
+   * continues that node instead of starting one.
+   */
   constructor(setup: Setup, parts: ReplicaParts, running?: Running) {
     const { self: node, timing } = setup.config;
     this.#parts = parts;
     this.#node = node;
-    this.#tickMs = timing.heartbeatMs;
-    this.#ticksMax = Math.ceil((missedTimeoutsMax * timing.electionTimeoutMs) / this.#tickMs);
-    this.#nextTickMs = setup.nowMs + 1 + setup.random.below(Math.ceil(this.#tickMs));
+    const { heartbeatMs: tickMs, electionTimeoutMs } = timing;
+    this.#timer = new NodeTimer(node, { tickMs, electionTimeoutMs });
+    this.#timer.nextTickMs = setup.nowMs + 1 + setup.random.below(Math.ceil(tickMs));
     this.#now = Math.floor(setup.nowMs);
     this.#status = {
       role: 'follower',
@@ -118,7 +131,7 @@ export class SteppedReplica implements Replica, Receiver {
       leader: undefined,
       commitIndex: 0,
       lastIndex: 0,
-      tickMs: this.#tickMs,
+      tickMs,
     };
     parts.exchange.attach(node, this);
     if (running) this.#resume(running);
@@ -134,10 +147,10 @@ export class SteppedReplica implements Replica, Receiver {
     if (this.#received.length > 0) this.#parts.wake();
   }
 
-  /** Takes a message of one of the program's own clients. The node must not be paused. */
+  /** Submits a message from one of the program's own clients. The node must not be paused. */
   receiveFromClient(from: string, body: Payload, nowMs: number): void {
     this.#now = Math.floor(nowMs);
-    this.#tick(nowMs);
+    this.#timer.fire(this.#now, nowMs, this.#parts.exchange);
     this.#parts.exchange.submit({ type: 'message', node: this.#node, now: this.#now, from, body });
   }
 
@@ -145,13 +158,13 @@ export class SteppedReplica implements Replica, Receiver {
     return this.#status;
   }
 
-  /** Whether the program waits for a `synced`. */
+  /** Whether the node waits for the `synced` input of an asynchronous write. */
   get awaitsSync(): boolean {
     return this.#asyncWrites.length > 0;
   }
 
   quietUntilMs(): number {
-    return this.#received.length > 0 ? -Infinity : Math.min(this.#nextTickMs, this.#timerMs);
+    return this.#received.length > 0 ? -Infinity : this.#timer.dueMs;
   }
 
   step(input: ReplicaInput): readonly ReplicaEffect[] {
@@ -160,8 +173,8 @@ export class SteppedReplica implements Replica, Receiver {
     const effects: ReplicaEffect[] = [];
     this.#now = now;
     this.#updateSchedule();
-    // Before any input, so that a node that counts ticks knows how much time has passed.
-    this.#tick(input.nowMs);
+    // Ticks precede the input, so that a node that counts them knows how much time has passed.
+    this.#timer.fire(now, input.nowMs, exchange);
     if (input.kind === 'peer' && input.message.kind === 'algorithm') {
       const { message: body, onArrival }: Envelope = input.message;
       onArrival?.();
@@ -177,10 +190,11 @@ export class SteppedReplica implements Replica, Receiver {
     const received = this.#received;
     this.#received = [];
     for (const effect of received) {
-      if (effect.type === 'timer') this.#setTimer(Math.ceil(effect.at), input.nowMs);
+      if (effect.type === 'timer') this.#setTimer(effect.at, input.nowMs);
       else this.#perform(effect, effects);
     }
-    if (effects.some(isVisible)) this.#parts.detector?.sent(node, this.#lastWrite > this.#durable);
+    if (effects.some(isVisible))
+      this.#parts.detector?.sent(node, this.#lastWrite > this.#lastDurableWrite);
     return effects;
   }
 
@@ -194,47 +208,37 @@ export class SteppedReplica implements Replica, Receiver {
       records: durable,
       options,
       seed: random.below(2 ** 31),
-      timers: this.#parts.hasTimers,
+      timers: true,
     });
   }
 
-  #resume({ role, term, members, nextTickMs, timerMs, effects, owedSyncs }: Running): void {
+  #resume({ role, term, members, deadlines, effects, unreportedSyncs }: Running): void {
     this.#status = { ...this.#status, role, term, ...(members && { configuration: { members } }) };
-    [this.#nextTickMs, this.#timerMs, this.#received] = [nextTickMs, timerMs, [...effects]];
-    // The glue has the episode's rates, until it is told otherwise.
-    this.#goroutines = null;
-    for (let left = owedSyncs; left > 0; left -= 1)
+    this.#received = [...effects];
+    Object.assign(this.#timer, deadlines);
+    // The glue still has the episode's rates, so the next `#updateSchedule` must send new ones.
+    this.#sentDelayRates = null;
+    for (let left = unreportedSyncs; left > 0; left -= 1)
       this.#parts.exchange.submit({ type: 'synced', node: this.#node, now: this.#now });
   }
 
   #updateSchedule(): void {
     const { stalls, exchange } = this.#parts;
     const goroutines = stalls?.current();
-    if (stalls === undefined || goroutines === this.#goroutines) return;
-    this.#goroutines = goroutines;
+    if (stalls === undefined || goroutines === this.#sentDelayRates) return;
+    this.#sentDelayRates = goroutines;
     const body = { ...goroutines, fifo: stalls.fifo };
     exchange.submit({ type: 'schedule', node: this.#node, now: this.#now, body });
   }
 
-  #tick(nowMs: number): void {
-    // Negative after the clock was set back.
-    const due = Math.floor((nowMs - this.#nextTickMs) / this.#tickMs) + 1;
-    this.#nextTickMs += due * this.#tickMs;
-    for (let left = Math.min(due, this.#ticksMax); left > 0; left -= 1)
-      this.#parts.exchange.submit({ type: 'tick', node: this.#node, now: this.#now });
-    if (nowMs < this.#timerMs) return;
-    this.#timerMs = Infinity;
-    this.#parts.exchange.submit({ type: 'wake', node: this.#node, now: this.#now });
-  }
-
   #setTimer(atMs: number, nowMs: number): void {
-    this.#timerMs = atMs;
+    this.#timer.set(atMs);
     if (this.#status.tickMs !== undefined) this.#status = { ...this.#status, tickMs: undefined };
-    this.#parts.wakeAfter?.(Math.max(0, atMs - nowMs));
+    this.#parts.wakeAfter?.(Math.max(0, this.#timer.wakeAtMs - nowMs));
   }
 
   #onDurable(sequence: number, effects: ReplicaEffect[]): void {
-    this.#durable = sequence;
+    this.#lastDurableWrite = sequence;
     const released = this.#held.findLastIndex(({ after }) => after <= sequence) + 1;
     for (const { output } of this.#held.splice(0, released)) this.#release(output, effects);
     while ((this.#asyncWrites[0] ?? Infinity) <= sequence) {
@@ -256,7 +260,7 @@ export class SteppedReplica implements Replica, Receiver {
       if (effect.type === 'panic') throw new Panic(effect.text);
     } else if (effect.type === 'stacks') this.#parts.onStacks?.(effect.stacks);
     else if (effect.type === 'stall') this.#parts.onStall?.(effect.site, effect.ms);
-    else if (this.#lastBlockingWrite <= this.#durable) this.#release(effect, effects);
+    else if (this.#lastBlockingWrite <= this.#lastDurableWrite) this.#release(effect, effects);
     else this.#held.push({ after: this.#lastBlockingWrite, output: effect });
   }
 
@@ -283,7 +287,10 @@ export class SteppedReplica implements Replica, Receiver {
     effects.push({ kind: 'send', to, message, afterDurable: 0 });
   }
 
-  /** Every replica may respond when it applies a request. Only its recipient has a client. */
+  /**
+   * Replies to a client. Every replica may respond when it applies a request, but only the response
+   * of the node that received the request is passed on.
+   */
   #respond(id: number, response: ClientResponse, effects: ReplicaEffect[]): void {
     const pending = this.#pending.get(id);
     if (pending === undefined) return;

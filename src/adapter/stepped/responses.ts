@@ -1,4 +1,7 @@
-/** Checks that a response has the type that its request demands. */
+/**
+ * Checks that a node's response has the type that its request demands. A wrong one breaks the node
+ * contract, and is replaced by a panic of that node.
+ */
 
 import { checkedResult } from '../kv/results.ts';
 import { Mistake } from '../mistakes.ts';
@@ -7,16 +10,19 @@ import { type NodeCall, resultOf } from './commands.ts';
 import type { Effect, Input, Request } from './contract.ts';
 import { breachOf } from './contract-error.ts';
 
-/** The requests whose response a client may still read. Any other response is ignored. */
+/** Tracks the requests whose response a client may still read. Other responses are not checked. */
 export class AwaitedResponses {
-  /** By client: its latest request, because it has given up the earlier ones. */
+  /** The latest request of each client, which has given up on its earlier ones. */
   readonly #requests = new Map<number, { readonly node: string; readonly body: Request }>();
 
   note(input: Input): void {
     if (input.type === 'request') this.#requests.set(input.body.client, input);
   }
 
-  /** The clients of a node that has crashed have lost their connections. */
+  /**
+   * Forgets the requests at a node that has crashed, since their clients have lost their
+   * connections.
+   */
   forget(node: string): void {
     for (const [client, request] of this.#requests)
       if (request.node === node) this.#requests.delete(client);

@@ -1,4 +1,8 @@
-/** Takes the roles of Raft nodes that report none from the messages that they send. */
+/**
+ * Infers the roles of Raft nodes that report none from the messages that they send: only a
+ * candidate requests votes, and only a leader sends entries. It needs a mapping (`Mapped`), which
+ * says which of the program's messages and fields correspond to those of Raft.
+ */
 
 import { namedMessage } from '#reports/trace/message-text';
 import type { EventSources } from '../../system-kind/events/recorder.ts';
@@ -22,7 +26,7 @@ export type RoleReader = (
   body: Payload,
 ) => RoleEffect | undefined;
 
-const senders: Partial<Record<MessageKey, RoleEffect['role']>> = {
+const senderRoles: Partial<Record<MessageKey, RoleEffect['role']>> = {
   requestVote: 'candidate',
   appendEntries: 'leader',
   installSnapshot: 'leader',
@@ -31,8 +35,15 @@ const senders: Partial<Record<MessageKey, RoleEffect['role']>> = {
   rejected: 'follower',
 };
 
-/** A thread may send a message after its node has changed its role. */
-const isNews = (known: Parameters<RoleReader>[1], { role, term }: RoleEffect): boolean =>
+/**
+ * Returns whether the inferred role is a change that can follow the known one. The check is needed
+ * because a thread may send a message after its node has already changed its role.
+ */
+const isValidRoleChange = (
+  known: Parameters<RoleReader>[1],
+  { role, term }: RoleEffect,
+): boolean =>
+  // Within one term, no node becomes a candidate, and no leader steps down.
   term === known.term
     ? role !== known.role && role !== 'candidate' && known.role !== 'leader'
     : term > known.term;
@@ -50,11 +61,12 @@ function roleReaderOf(mapped: readonly Mapped[]): RoleReader {
     const matching = directions.filter(all, (one) => one.mapped, message);
     const [first] = matching;
     if (!first || matching.some((one) => one.mapped.kind === 'preVote')) return undefined;
-    const [role, term] = [senders[first.mapped.kind], Number(first.match(fields)?.ballot)];
+    const [role, term] = [senderRoles[first.mapped.kind], Number(first.match(fields)?.ballot)];
     return role && Number.isSafeInteger(term)
       ? { type: 'role', node, role, term, isFromMessage: true }
       : undefined;
   }
+  // A body may be a batch, so it is split into messages. The last that changes the role counts.
   return (node, known, body) =>
     unbatched(opened(body.value))
       .map((fields) => ({
@@ -66,10 +78,12 @@ function roleReaderOf(mapped: readonly Mapped[]): RoleReader {
       }))
       .flatMap((sent) => partsOf(sent, mapped[0]?.traffic.batch) ?? sent)
       .map((sent) => effectOf(node, sent))
-      .findLast((effect) => effect && isNews(known, effect));
+      .findLast((effect) => effect && isValidRoleChange(known, effect));
 }
 
-/** Undefined unless a hunt has seen that the nodes report no roles. */
+/**
+ * Returns a role reader if a hunt has seen that the nodes report no roles, and otherwise undefined.
+ */
 export const roleReaderFor = (
   sources: EventSources,
   inferred: Inferred | undefined,

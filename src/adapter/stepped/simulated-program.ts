@@ -1,6 +1,6 @@
 /**
- * A stepped program in the simulated runtime. No fault touches it: the runtime only makes its
- * clocks, threads and random numbers repeat.
+ * Runs a stepped program in the simulated runtime. No fault affects this process: the runtime only
+ * makes its clocks, threads and random numbers deterministic.
  */
 
 import { existsSync } from 'node:fs';
@@ -23,23 +23,29 @@ import type { Exchange } from './exchange.ts';
 import { lineHandlerOf } from './module.ts';
 import { projectOf } from './module-loader.ts';
 import { Preamble } from './preamble.ts';
-import { ProgramEnd, type ProgramHooks, type RunningProgram } from './program.ts';
+import { type ProgramHooks, ProgramPipes, type RunningProgram } from './program.ts';
 import type { SteppedSystem } from './system.ts';
 import { tracedWords } from './trace/command.ts';
 import { UnshimmedProcess } from './unshimmed.ts';
 
-/** In virtual seconds. The first includes the start of a runtime. */
+/**
+ * The time limits for a response, in virtual seconds. The first includes the start of the
+ * language's runtime.
+ */
 const responseTimeouts = { first: 30, later: 2 };
 
 export class SimulatedProgram implements RunningProgram {
   readonly exchange: Exchange;
-  readonly #end: ProgramEnd;
+  readonly #end: ProgramPipes;
   readonly #simulation: Simulation;
   readonly #file: string;
   readonly #process: VirtualProcess;
   readonly #deadline: Deadline;
 
-  /** `name` is that of its machine. `seedsRandom`: see `lineHandlerOf`. */
+  /**
+   * `name` is the name of the program's machine. With `seedsRandom`, a module's `Math.random`
+   * follows each node's seed.
+   */
   constructor(
     { file, program, stalls }: SteppedSystem,
     simulation: Simulation,
@@ -63,7 +69,7 @@ export class SimulatedProgram implements RunningProgram {
         if (error instanceof ContractError) return hooks.onError(error);
         this.#end.exited((output) => outside(() => describeExit({ code, error }, output)));
       });
-    this.#end = new ProgramEnd(hooks, (line) => {
+    this.#end = new ProgramPipes(hooks, (line) => {
       this.#deadline.set(timeline.nowNs() + this.#timeout * 1e9);
       process.enter(() => write(line));
     });
@@ -72,7 +78,8 @@ export class SimulatedProgram implements RunningProgram {
       const assertion = assertionIn(line);
       if (assertion) this.#end.assert(assertion, true);
     };
-    // Isolated modules handle a step in one event, whose promises all run as its last process.
+    // The output of isolated modules cannot be attributed. They all handle a step in one event, and
+    // all of that event's promises run as its last process.
     this.#end.hasOwnOutput = name === steppedMachine || !('module' in program);
     const write =
       'module' in program
@@ -143,10 +150,12 @@ export class SimulatedProgram implements RunningProgram {
     };
   }
 
-  /** The effects are performed in an event of the harness. */
+  /**
+   * Hashes the program's response, and schedules an event of the harness that performs its effects.
+   */
   #read(text: string): void {
     const simulation = this.#simulation;
-    // A stack trace has paths, which differ between machines.
+    // A response with a stack trace is not hashed, because its paths differ between machines.
     simulation.note(this.#process.key, /"panic"|"type":"stacks"/.test(text) ? '' : text);
     simulation.timeline.push(0, { fire: () => this.#end.read(text) });
   }

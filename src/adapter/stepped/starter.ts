@@ -1,6 +1,5 @@
 /** Recognizes the node that `init` writes, for as long as its user has not filled it in. */
 
-// A default import, because Node 20 lacks globSync.
 import fs, { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { nodeFolder } from '../sdk/files.ts';
@@ -8,7 +7,7 @@ import { nodeFolder } from '../sdk/files.ts';
 const marker = 'TODO: delete this line once the node runs your algorithm';
 
 /**
- * Returns an error message if the node is still the starter that `init` wrote. That does not
+ * Returns an error message if the node is still the starter that `init` wrote. The starter does not
  * replicate, so it would be blamed for the outage that any fault causes.
  */
 export function starterProblem(cwd: string, command: string): string | undefined {

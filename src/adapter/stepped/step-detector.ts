@@ -1,4 +1,9 @@
-/** Derives `stepEvents` from the requests and effects of stepped nodes. */
+/**
+ * Derives events on which a fault schedule can trigger from the requests and effects of stepped
+ * nodes: a new leader's first acknowledged update, a leader that steps down, a message sent before
+ * a write is durable, a change of voters, and an abandoned leadership transfer. `stepEvents` has
+ * their names.
+ */
 
 import { stepEvents } from '../../system-kind/events/step-events.ts';
 import type { Request } from './contract.ts';
@@ -19,9 +24,9 @@ interface Transfer {
 export class StepDetector {
   readonly #parts: DetectorParts;
   readonly #leaders = new Set<string>();
-  /** By node: the voters that its current incarnation reported last. */
+  /** The voters that each node's current incarnation last reported. */
   readonly #voters = new Map<string, string>();
-  /** The newest leader, until an update is acknowledged. */
+  /** The newest leader, as long as no update has been acknowledged since its election. */
   #unprovenLeader: string | undefined;
   #transfer: Transfer | undefined;
 
@@ -40,14 +45,17 @@ export class StepDetector {
     this.#transfer = { from: node, to, deadlineNs: nowNs() + electionTimeoutMs * 1e6 };
   }
 
-  /** Any node may respond, because a follower may have forwarded the request. */
+  /**
+   * Notes a successful response. It may come from any node, because a follower may have forwarded
+   * the request.
+   */
   responded({ f, key }: Request): void {
     if (f === 'read' || key === undefined || this.#unprovenLeader === undefined) return;
     this.#parts.emit(this.#unprovenLeader, stepEvents.served);
     this.#unprovenLeader = undefined;
   }
 
-  /** The node has sent messages or responses in one step. */
+  /** Notes that the node has sent messages or responses in one step. */
   sent(node: string, hasUnsyncedWrite: boolean): void {
     const { emit, nowNs } = this.#parts;
     if (hasUnsyncedWrite) emit(node, stepEvents.sentUnsynced);

@@ -1,6 +1,7 @@
 /**
- * A stepped program as an ordinary process, for simulations where the system call shim does not
- * run. Virtual time must stand still until it responds, so all I/O is synchronous.
+ * Runs a stepped program as an ordinary process within a simulation, on a platform where its system
+ * calls cannot be intercepted. Virtual time must stand still until the program responds, so all I/O
+ * is synchronous.
  */
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
@@ -18,12 +19,18 @@ interface Response {
   readonly failure?: string;
 }
 
-/** Most responses come within this time, and a sleep would take longer. */
+/**
+ * How long to poll before sleeping. Most responses come within this time, which is shorter than any
+ * sleep.
+ */
 const spinMs = 0.2;
 const sleeper = new Int32Array(new SharedArrayBuffer(4));
 const chunk = Buffer.alloc(65_536);
 
-/** The bytes transferred, 0 if the other end is closed, or undefined if the call would block. */
+/**
+ * Tries a non-blocking read or write. Returns the number of bytes transferred, 0 if the other end
+ * is closed, or undefined if the call would block.
+ */
 function attempt(transfer: () => number): number | undefined {
   try {
     return transfer();
@@ -55,7 +62,7 @@ export class UnshimmedProcess {
     const paths = ['in', 'out', 'err'].map((name) => join(folder.path, name));
     execFileSync('mkfifo', paths);
     const pipes = paths.map((path, fd) => {
-      // While this is open, neither end waits for the other.
+      // While the FIFO is open for both reading and writing, opening either end does not block.
       const both = openSync(path, 'r+');
       const ours = openSync(path, (fd === 0 ? O_WRONLY : O_RDONLY) | O_NONBLOCK);
       const theirs = openSync(path, fd === 0 ? O_RDONLY : O_WRONLY);
@@ -63,7 +70,8 @@ export class UnshimmedProcess {
       return { ours, theirs };
     });
     const stdio = pipes.map(({ theirs }) => theirs);
-    // The shell reports a missing program on stderr, whereas Node's error would come too late.
+    // The shell reports a missing program on stderr, whereas the error event of `spawn` would come
+    // too late.
     const args = ['-c', 'exec "$@"', 'sh', ...words];
     const all = { ...process.env, ...env, ...this.assertions.variables };
     this.#child = spawn('/bin/sh', args, { cwd, stdio, env: all });
@@ -71,7 +79,9 @@ export class UnshimmedProcess {
     this.#fds = pipes.map(({ ours }) => ours) as [number, number, number];
   }
 
-  /** Returns once a response has its newline. */
+  /**
+   * Sends a line, and blocks until the response is complete, the program exits or the time is up.
+   */
   exchange(line: string, timeoutMs = 60_000): Response {
     const [input, output, errors] = this.#fds;
     const stderr = this.#printed;
@@ -95,7 +105,8 @@ export class UnshimmedProcess {
         return { ...result(), failure: `the program did not respond within ${timeoutMs / 1000} s` };
       const more = readInto(stderr, errors) ?? 0;
       printed += more;
-      // An endless loop may print without limit. A step that returns is rejected long before this.
+      // Further output is dropped, because an endless loop may print without limit. No valid output
+      // is lost, since a step that prints more than `maxLineLength` is rejected anyway.
       if (more && printed > 4 * maxLineLength) stderr.pop();
       if (!more && !count && waitedMs > spinMs)
         Atomics.wait(sleeper, 0, 0, Math.min(5, waitedMs / 4));

@@ -1,9 +1,9 @@
-/** What a stepped node cannot do, and the way to connect a library that does it. */
+/** Lists what a stepped node must not do, with advice for connecting a library that does it. */
 
 import { show } from '#reports/kit/text';
 import { ContractError } from './contract-error.ts';
 
-const asServer = 'or test it as a server (docs/guide-connect.md)';
+const asServer = 'or test it as a server (docs/guide-raft.md#if-your-raft-is-a-server)';
 
 /** For each thing that a stepped node must not do: its description, and the remedy. */
 export const unsupportedUses = {

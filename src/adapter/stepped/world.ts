@@ -1,4 +1,8 @@
-/** Simulated stepped nodes as faults, operators and final checks see them, in either driver. */
+/**
+ * Builds the `World` through which faults, membership changes and final checks act on simulated
+ * stepped nodes. Two schedulers use it, the step loop and the precise simulator. Each supplies the
+ * functions that inject faults, and this file adds what they have in common.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { firstOptions } from '#nemesis/upgrade';
@@ -23,8 +27,8 @@ export const atOf = (node: string, options: unknown): At =>
   ({ node, options, listen: { client: noAddress } }) as At;
 
 /**
- * Wraps a transport so that each response touches the timeline, which must know that promises
- * settle.
+ * Wraps a transport so that each response calls `timeline.touch`, which tells the timeline that a
+ * promise has settled and that its callbacks must run before the next event.
  */
 export const touching = (line: Transport, timeline: SimTimeline): Transport => ({
   ask: (body, timeoutMs, settle) =>
@@ -53,7 +57,7 @@ export const noLeader = (
   );
 
 export interface WorldParts {
-  /** With the clients of the driver. */
+  /** The system, with client functions that reach the nodes of this scheduler. */
   readonly system: System;
   readonly options: Options;
   readonly recorder: EventRecorder;
@@ -65,13 +69,14 @@ export interface WorldParts {
   readonly timing: OperatorTiming;
   readonly nodeOf: (name: string) => { program: SimProgram; start(): Promise<void> };
   readonly isResponsive: (name: string) => boolean;
-  /** Makes a stopped node start without records or members. */
+  /** Erases a stopped node, so that it starts without records or members. */
   readonly erase?: (name: string) => void;
 }
 
 /**
- * Completes a driver's fault surface with the members, the responsive leaders and, with `spares`,
- * an operator.
+ * Adds the members and the responsive leaders to a scheduler's functions for faults (`surface`). If
+ * `spares` lists the nodes that may join, it also adds the operator, which requests transfers and
+ * membership changes.
  */
 export function steppedWorld(surface: Omit<World, 'nodes' | 'leaders'>, parts: WorldParts): World {
   const { system, recorder, members, damaged, spares, nodeOf, erase, isResponsive: isUp } = parts;

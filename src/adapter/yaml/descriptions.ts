@@ -1,18 +1,23 @@
-/** The descriptions of an adapter's fields. They come from its reference page, so the two agree. */
+/** Finds the description of an adapter's field by its path, for the JSON Schema. */
 
-import { readFileSync } from 'node:fs';
+import { fieldTexts } from './field-texts.ts';
 import { clientOperationNames, nodeOperations } from './schema.ts';
 
 const probe = ['Status requests', 'Conditions', 'Requests'];
 const request = ['Requests', 'Responses'];
 
-/** By parent field: the sections whose tables describe its fields. Any other parent is a rule. */
+/**
+ * By parent field: the sections of `fieldTexts` that describe its fields. Any other parent is a
+ * rule.
+ */
 const sectionsOf: Readonly<Record<string, readonly string[]>> = {
   '': ['System', 'Nodes'],
   groups: ['Groups', 'Nodes'],
   stepped: ['Stepped'],
   maelstrom: ['Maelstrom'],
   server: ['Server'],
+  hunt: ['Hunts'],
+  go: ['Go servers'],
   flags: ['Flags'],
   defaults: ['Defaults'],
   lists: ['Lists'],
@@ -29,23 +34,8 @@ const sectionsOf: Readonly<Record<string, readonly string[]>> = {
   ifMissing: request,
 };
 
-/** The fields that have no row on that page. */
+/** The reference page has no row for these fields, because other pages explain them. */
 const others: Readonly<Record<string, string>> = {
-  'hunt.faults':
-    '[damage] if the system tolerates corrupted files. Other faults are on by default.',
-  'hunt.nodes': 'The cluster sizes to choose from (default: 3 to 5).',
-  'hunt.options': 'The values to choose from, by option.',
-  'hunt.limits': 'Tiny values for batch, cache and segment sizes, by option.',
-  'hunt.files': 'Glob patterns of the files whose corruption the server detects.',
-  'hunt.coverage': 'Coverage points by name: the text that a node logs, with * for any text.',
-  'hunt.sharedStart': 'Whether simulated tests share their starts (default: if one is costly).',
-  'hunt.time': 'The duration of a test on a real cluster, in seconds (default 15).',
-  'go.package': 'A directory such as ./cmd/kv, or import/path@version.',
-  'go.runtime': 'How it is simulated: wasm or native. By default wasm, if it compiles for that.',
-  'go.tags': 'Build tags.',
-  'go.assertionTags': 'Further build tags, if the option `assertions` is true.',
-  'go.shims': 'A directory with files to add to dependencies in simulation.',
-  'go.env': 'Environment variables in simulation.',
   'client.program': 'The command of a client that reads operations from stdin.',
   'client.operations': 'The key-value operations that the program supports.',
   'client.workloads': 'The workloads whose operations the program executes itself.',
@@ -73,14 +63,10 @@ const plain = (cell: string): string =>
     .replace(/^`\([^`]*\)` (?:returns )?(.)/, (_, first: string) => first.toUpperCase());
 
 export function fieldDescriptions(): (path: readonly string[]) => string | undefined {
-  const page = new URL('docs/adapter-reference.md', import.meta.resolve('dissent/package.json'));
   const rows = new Map<string, string>();
-  let section = '';
-  for (const line of readFileSync(page, 'utf8').split(/\r?\n/)) {
-    section = /^#+ (.*)/.exec(line)?.[1] ?? section;
-    const [, names = '', cell = ''] = /^\| (`.*?) \| (?:YAML|both) \| (.*) \|$/.exec(line) ?? [];
-    for (const name of names.match(/\w+/g) ?? []) rows.set(`${section}.${name}`, plain(cell));
-  }
+  for (const [section, texts] of Object.entries(fieldTexts))
+    for (const [names, text] of Object.entries(texts))
+      for (const name of names.split(', ')) rows.set(`${section}.${name}`, plain(text));
   return (path) => {
     const [parent = '', name = ''] = ['', ...path].slice(-2);
     const isRequest = path[0] === 'client' && clientOperationNames.some((one) => one === parent);

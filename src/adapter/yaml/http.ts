@@ -86,12 +86,26 @@ async function getWithBody(
 export function fetchClient(): HttpClient {
   const closing = new AbortController();
   const { signal } = closing;
+  let pending = 0;
+  let isClosed = false;
   const send: Send = async (url, given, hops = 0) => {
-    if (given.method === 'GET' && given.body !== undefined)
-      return followed(await getWithBody(url, given, signal), send, url, given, hops);
-    const response = await fetch(url, { ...given, headers: new Headers(given.headers), signal });
-    const header = (name: string) => response.headers.get(name);
-    return { code: response.status, text: await response.text(), isError: !response.ok, header };
+    if (isClosed) closing.abort(closed);
+    pending += 1;
+    try {
+      if (given.method === 'GET' && given.body !== undefined)
+        return followed(await getWithBody(url, given, signal), send, url, given, hops);
+      const headers = Object.keys(given.headers).length > 0 ? new Headers(given.headers) : {};
+      const response = await fetch(url, { ...given, headers, signal });
+      const header = (name: string) => response.headers.get(name);
+      return { code: response.status, text: await response.text(), isError: !response.ok, header };
+    } finally {
+      pending -= 1;
+    }
   };
-  return { send, close: () => closing.abort(closed) };
+  const close = (): void => {
+    isClosed = true;
+    // An abort costs as much as a simulated request.
+    if (pending > 0) closing.abort(closed);
+  };
+  return { send, close };
 }

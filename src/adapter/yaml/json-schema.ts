@@ -15,7 +15,7 @@ import {
 } from '../../system-kind/messages/mapping.ts';
 import { messagePresets } from '../../system-kind/messages/presets.ts';
 import { fieldDescriptions } from './descriptions.ts';
-import { yamlSchema } from './schema.ts';
+import { electionsSchema } from './schema.ts';
 
 type Json = Record<string, unknown>;
 
@@ -109,7 +109,7 @@ function eventsSchema(): z.ZodType {
   return z.union([preset, z.strictObject(fields).partial()]);
 }
 
-export function adapterJsonSchema(fields: z.ZodObject = yamlSchema): Json {
+export function adapterJsonSchema(fields: z.ZodObject = electionsSchema): Json {
   const describe = fieldDescriptions();
   const definitions: Json = {};
   const names = new Map<string, string>();

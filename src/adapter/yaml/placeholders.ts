@@ -94,6 +94,15 @@ const firstValues =
   };
 
 export function nodeValues(described: Described, at: At): Values {
+  // Most status requests have no placeholder.
+  let values: Values | undefined;
+  return (name, mayBeVariable) => {
+    values ??= allNodeValues(described, at);
+    return values(name, mayBeVariable);
+  };
+}
+
+function allNodeValues(described: Described, at: At): Values {
   const { lists = {}, server } = described;
   const { node, number, container, dir, group, from, listen, home = '.' } = at;
   const own = Object.assign(

@@ -1,8 +1,6 @@
 /** Converts between JSON values and protobufjs's messages. */
 
-import { readFileSync } from 'node:fs';
 import type * as Protobuf from 'protobufjs';
-import { perCommand } from '#packages/core/command-scope';
 import { shown } from '#packages/core/shape';
 import { Mistake } from '../mistakes.ts';
 import { placeholdersIn } from '../template.ts';
@@ -117,18 +115,9 @@ export function checkMessage(type: Protobuf.Type, body: unknown): void {
   messageFor(type, masked(body));
 }
 
-const isProto3 = perCommand(() => new Map<string, boolean>());
-
-/** Whether an absent field differs from its default. Before 7.5, protobufjs does not say. */
-function hasPresence(field: Protobuf.Field): boolean {
-  if (field.repeated || field.map) return false;
-  if (field.hasPresence !== undefined) return Boolean(field.hasPresence);
-  const file = field.parent?.filename;
-  if (!file) return false;
-  if (!isProto3().has(file))
-    isProto3().set(file, /syntax\s*=\s*["']proto3/.test(readFileSync(file, 'utf8')));
-  return isProto3().get(file) === false;
-}
+/** Whether an absent field differs from its default. */
+const hasPresence = (field: Protobuf.Field): boolean =>
+  !field.repeated && !field.map && Boolean(field.hasPresence);
 
 type Fields = Readonly<Record<string, unknown>>;
 

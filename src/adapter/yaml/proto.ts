@@ -1,10 +1,10 @@
-/** Loads `.proto` files with the optional package protobufjs, and finds their methods. */
+/** Loads `.proto` files with protobufjs, and finds their methods. */
 
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import type * as Protobuf from 'protobufjs';
 import { BadInput } from '#packages/core/errors';
+import { requirePackage } from '#packages/core/require-package';
 import type { DecodeGrpc } from '../../system-kind/message-format.ts';
 import { Mistake, messageOf } from '../mistakes.ts';
 import { checkMessage, type Decoded, decodeMessage, messageFor } from './proto-values.ts';
@@ -23,18 +23,7 @@ export interface Method {
 /** Finds a method by the end of its full name. Throws Mistake unless there is exactly one. */
 export type Methods = (name: string) => Method;
 
-function driver(adapterFile: string): typeof Protobuf {
-  for (const base of [resolve(adapterFile), import.meta.resolve('dissent/package.json')]) {
-    try {
-      return createRequire(base)('protobufjs') as typeof Protobuf;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error;
-    }
-  }
-  throw new BadInput(
-    'the driver for gRPC is not installed: protobufjs.\nnext: npm install protobufjs',
-  );
-}
+export const protobuf = (): typeof Protobuf => requirePackage('protobufjs') as typeof Protobuf;
 
 /** An import is relative to an include directory, which is usually above the importing file. */
 function findImport(folder: string, name: string): string | null {
@@ -80,7 +69,7 @@ export const methodsIn = (scope: Partial<Protobuf.Service>): readonly Protobuf.M
  * define options.
  */
 export function readProto(files: readonly string[], adapterFile: string): Protobuf.Root {
-  const root = new (driver(adapterFile).Root)();
+  const root = new (protobuf().Root)();
   const skipped = new Set<string>();
   root.resolvePath = (origin, name) => {
     if (origin === '') return resolve(dirname(adapterFile), name);

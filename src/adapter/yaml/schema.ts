@@ -460,3 +460,6 @@ export const yamlSchema = fieldsOf(
   },
   ['name', 'client'],
 );
+
+/** A system that only elects needs no client, so editors do not require one either. */
+export const electionsSchema = yamlSchema.partial({ client: true });

@@ -49,6 +49,7 @@ const sharedFields = [
   'tolerates',
   'leaderless',
   'stableLeader',
+  'implemented',
   'maxValueSize',
   'workloads',
   'defaults',

@@ -70,6 +70,7 @@ const testFlags = (test: CampaignTest) => ({
   workload: test.workloadFile ?? test.workload,
   'workload-options': JSON.stringify(test.workloadOptions),
   'system-options': JSON.stringify(test.systemOptions && maskOptions(test.systemOptions)),
+  rate: test.rate,
   'consistency-model': test.consistencyModels?.join(','),
   regions: JSON.stringify(test.regions),
   'node-cpu': test.nodeCpu,
@@ -87,7 +88,7 @@ export function commandsOf(
   names: readonly string[],
 ): CampaignCommands {
   const { systems, machine, known } = input;
-  const { guided: _, corpus: __, shard: ___, ...real } = input;
+  const { corpus: _, shard: __, ...real } = input;
   return {
     campaign: (minutes) => commandOf({ ...input, minutes }, options, names),
     hunt: (system, test, kinds) =>
@@ -136,6 +137,5 @@ export function commandOf(
     corpus,
     known: request.known,
     shard: shard.of > 1 ? `${shard.index}/${shard.of}` : undefined,
-    guided: request.guided || undefined,
   });
 }

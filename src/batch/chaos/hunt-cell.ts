@@ -6,6 +6,7 @@
 import { join, relative } from 'node:path';
 import { GlueFailure, Undecided } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
+import { shortPath } from '#packages/core/short-path';
 import { foundLines } from '#reports/hunt/failure-lines';
 import { printableLines, shorten } from '#reports/kit/text';
 import { algorithmOf } from '../../systems/index.ts';
@@ -36,10 +37,11 @@ export async function huntCell(
   options: CampaignOptions,
   context: HuntContext,
 ): Promise<CampaignHunt> {
-  const { seed, shard, workers, guided, corpus, signal, onHunt, onHuntEnd, onLine } = options;
+  const { seed, shard, workers, corpus, signal, onHunt, onHuntEnd, onLine } = options;
   const test = huntedTest(system, options);
   const name = group?.name ?? everything;
-  const out = join(folder, 'sim', name);
+  // Its report and its lines of progress show this path.
+  const out = shortPath(join(folder, 'sim', name));
   const request: HuntOptions = {
     system,
     ...test,
@@ -47,7 +49,6 @@ export async function huntCell(
     seed,
     timeBudgetSeconds: seconds,
     workers,
-    guided,
     corpus,
     shard,
     failuresMax,

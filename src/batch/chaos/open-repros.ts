@@ -5,11 +5,12 @@
 
 import fs from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
-import { BadInput } from '#packages/core/errors';
+import { BadInput, exitCodes } from '#packages/core/errors';
 import type { ReplayedRepro } from '#reports/replay/types';
 import type { Campaign, CampaignReplay } from '../formats/campaign.ts';
 import type { CampaignFolder } from '../formats/earlier-campaigns.ts';
 import { readRepro } from '../hunt/repro/repro.ts';
+import { OptionSets, type OptionUse } from './option-sets.ts';
 import { reproFile } from './repro.ts';
 
 export type Conclusion = Pick<ReplayedRepro, 'status' | 'exitCode' | 'detail'>;
@@ -108,28 +109,50 @@ function mentionsIn(stored: CampaignFolder): Mention[] {
   ];
 }
 
+/** What a campaign records for an open repro whose file is gone. */
+export const deleted: Conclusion = {
+  status: 'error',
+  exitCode: exitCodes.valid,
+  detail: 'its file has been deleted, so later campaigns will not check this bug',
+};
+
+export const wasDeleted = ({ detail }: Conclusion): boolean => detail === deleted.detail;
+
 /** Whether a replay with this result closes its repro. */
 export const closes = ({ status }: Pick<Mention, 'status'>): boolean =>
   status === 'passed' || status === 'known';
 
 /**
  * The open repros, the latest first. A pass closes a repro for the options under which it was
- * replayed, and for all if those had found it; without `testDigest`, any pass counts. A deleted
- * repro is open until a campaign has reported that.
+ * replayed, and for all if those had found it. Without `testDigest`, the result has the repros that
+ * some options still in use would replay. A deleted repro is open until a campaign has reported
+ * that.
  */
 export function openRepros(campaigns: Iterable<CampaignFolder>, testDigest?: string): OpenRepro[] {
-  const applies = (one: Mention): boolean =>
-    !closes(one) ||
-    testDigest === undefined ||
-    [testDigest, one.found.testDigest].includes(one.testDigest);
-  const mentions = Iterator.from(campaigns).flatMap(mentionsIn).filter(applies).toArray();
+  const uses: OptionUse[] = [];
+  const all = Iterator.from(campaigns)
+    .flatMap((stored) => {
+      const { campaign: one } = stored;
+      if (one) uses.push({ at: one.startedAt, systems: one.systems, testDigest: one.testDigest });
+      return mentionsIn(stored);
+    })
+    .toArray();
+  const sets = new OptionSets(uses);
+  const applies = (one: Mention): boolean => {
+    if (!closes(one) || one.testDigest === one.found.testDigest) return true;
+    const isPartial = sets.isAlternative(one.testDigest, one.found);
+    if (testDigest === undefined) return !isPartial;
+    // The options that found it may never run again to notice that it was deleted.
+    return one.testDigest === testDigest && (!isPartial || fs.existsSync(one.found.repro));
+  };
+  const mentions = all.filter(applies);
   return [...Map.groupBy(mentions, ({ found }) => found.repro).values()]
-    .flatMap((all): OpenRepro[] => {
-      const { finds = [], replays = [] } = Object.groupBy(all, ({ status }) =>
+    .flatMap((own): OpenRepro[] => {
+      const { finds = [], replays = [] } = Object.groupBy(own, ({ status }) =>
         status === 'found' ? 'finds' : 'replays',
       );
       const replay = replays.toSorted((a, b) => a.at.localeCompare(b.at)).at(-1);
-      const { found } = replay ?? (all[0] as Mention);
+      const { found } = replay ?? (own[0] as Mention);
       const isDeleted = replay?.status === 'error' && !fs.existsSync(found.repro);
       if (isDeleted || (replay !== undefined && closes(replay))) return [];
       return [{ found, recordedIn: [finds, replay ?? []].flat().map(({ folder }) => folder) }];

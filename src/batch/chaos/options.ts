@@ -41,6 +41,7 @@ const testFields = [
   'workload',
   'workloadFile',
   'workloadOptions',
+  'rate',
   'consistencyModels',
   'faultFiles',
   'check',
@@ -79,7 +80,6 @@ export interface CampaignRequest extends CampaignTest {
   /** Worker threads for simulation. Default: one per core. */
   readonly workers: number;
   /** As for a hunt. */
-  readonly guided?: boolean | undefined;
   readonly corpus?: string | undefined;
   readonly known?: string | readonly string[] | undefined;
   /** Which run folders to keep. Default: `all`. */

@@ -33,7 +33,8 @@ export const huntOutcome = ({ result }: CampaignHunt): Outcome =>
   outcomeOf({ exitCode: huntExitCode(result) });
 
 /**
- * The names of the claims that these runs have tested between them. Older runs list only faults.
+ * The names of the claims that these runs have tested between them. A run without claims has tested
+ * the faults that it installed.
  */
 const testedIn = (runs: readonly CampaignRun[]): string[] => [
   ...sumOfClaims(runs.flatMap(({ claims = [] }) => claims)).flatMap((one) =>

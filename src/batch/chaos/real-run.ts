@@ -9,6 +9,7 @@ import { pickFields } from '#packages/core/fields';
 import { downtimeSpans } from '#packages/core/metrics/availability';
 import { hadEffect, rolesOf } from '#packages/core/metrics/coverage';
 import { type EpisodeEvidence, faultFreeEpisode } from '#packages/core/metrics/episodes';
+import { describeTargets } from '#packages/core/metrics/hits';
 import { measuredAttempts } from '#packages/core/metrics/outage-threshold';
 import { gapTexts } from '#reports/kit/claim-text';
 import type { Results } from '#reports/run/results';
@@ -21,6 +22,7 @@ import type { RunOptions } from '../../run/run-test.ts';
 import { runUnbypassed } from '../../run/run-unbypassed.ts';
 import { buildSpec } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import { scheduledParameters } from '../compare/planned-part.ts';
 import type { CampaignFault, CampaignRun } from '../formats/campaign.ts';
 import { signaturesOf } from '../formats/hunt-coverage.ts';
 import { fittingNodes } from '../hunt/generate/build.ts';
@@ -33,6 +35,7 @@ import { serializeRepro } from '../hunt/repro/repro.ts';
 import { outcomeIn, type RealOutcome } from '../hunt/run-real.ts';
 import type { Run } from '../hunt/runner.ts';
 import { claimsOfTest } from '../hunt/test-claims.ts';
+import { hostSaturation, isHarnessLimited } from '../saturation.ts';
 import { randomTestsName } from './fault-groups.ts';
 import type { CampaignTest } from './options.ts';
 import type { RealCell } from './plan.ts';
@@ -116,6 +119,8 @@ export async function runReal(
     const byThreshold =
       spec.outageThresholdMs === undefined &&
       downtimeByThreshold(evidence.history, evidence.milestones);
+    const isSaturated =
+      hostSaturation({ spec, results }) !== undefined || isHarnessLimited({ spec, results });
     const isKept = keep === 'all' || results.exitCode !== exitCodes.valid;
     // Each test has a folder of its own above that of its run.
     if (!isKept) rmSync(dirname(made.folder), { recursive: true, force: true });
@@ -123,8 +128,9 @@ export async function runReal(
       ...about,
       ...(isKept ? { folder: relative(folder, made.folder) } : {}),
       ...metricsOf(results),
+      ...(isSaturated && { isSaturated }),
       ...faultFreeIn(evidence),
-      faults: faultsOf(results, spec.nodes, evidence),
+      faults: faultsOf(results, spec, evidence),
       ...(byThreshold && { byThreshold }),
       ...(missed === undefined ? {} : { missed }),
       ...(failed && keepFailure({ spec, outcome: failed }, cell.seed, folder)),
@@ -223,11 +229,7 @@ const metricsOf = (results: Results) => ({
  * The nth firing of a kind on a target is the same entry of the schedule in every system: schedules
  * are played in order.
  */
-function faultsOf(
-  { faults }: Results,
-  members: number,
-  evidence: EpisodeEvidence,
-): CampaignFault[] {
+function faultsOf({ faults }: Results, spec: TestSpec, evidence: EpisodeEvidence): CampaignFault[] {
   const seen = new Map<string, number>();
   const attempts = measuredAttempts(evidence);
   const spans = downtimeSpans(attempts, evidence);
@@ -237,12 +239,18 @@ function faultsOf(
     const what = `${kind} ${target} ${JSON.stringify(fault.parameters ?? null)}`;
     const count = (seen.get(what) ?? 0) + 1;
     seen.set(what, count);
+    const window = evidence.faults[i];
     return {
       kind,
       target,
+      ...(window &&
+        hadEffect(fault) && { role: describeTargets(window, evidence.leaderships, spec.nodes) }),
+      // A retry is not in the schedule, so it has only its recorded parameters.
+      ...(fault.parameters !== undefined && { parameters: Object(fault.parameters) }),
+      ...scheduledParameters(kind, window?.index ?? i, spec),
       firing: `${what} ${count}`,
       outcome: outcome.kind,
-      hit: hadEffect(fault) ? [...rolesOf(fault, members)] : [],
+      hit: hadEffect(fault) ? [...rolesOf(fault, spec.nodes)] : [],
       lostMs: fault.lostMs ?? null,
       readDowntimeMs: fault.availability?.reads?.lostMs ?? null,
       writeDowntimeMs: fault.availability?.writes?.lostMs ?? null,

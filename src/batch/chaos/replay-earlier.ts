@@ -13,6 +13,7 @@ import { replaySuite } from '../replay/suite.ts';
 import {
   type Conclusion,
   closes,
+  deleted,
   type FoundRepro,
   openRepros,
   unknownDigest,
@@ -71,12 +72,6 @@ function exitCodeOf(conclusion: Conclusion): number {
   if (closes(conclusion)) return exitCodes.valid;
   return conclusion.status === 'failed' ? conclusion.exitCode : exitCodes.unknown;
 }
-
-const deleted: Conclusion = {
-  status: 'error',
-  exitCode: exitCodes.valid,
-  detail: 'its file has been deleted, so later campaigns will not check this bug',
-};
 
 /**
  * Replays the latest repro of each signature, and if that passes the earlier ones, since they may

@@ -11,7 +11,6 @@ import { withoutUndefined } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { byTarget, firingsOf, matched, type Round } from '#packages/core/metrics/alike';
 import { clientLimitsIn } from '#packages/core/metrics/blocked';
-import { cpuBottleneck } from '#packages/core/metrics/capacity';
 import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/compare';
 import { type Episode, episodesOf, faultFreeEpisode } from '#packages/core/metrics/episodes';
 import { firstAtLeast } from '#packages/core/metrics/gaps';
@@ -68,14 +67,16 @@ import { worldKindOf } from '../../run/spec/worlds.ts';
 import { systems } from '../../systems/index.ts';
 import type { BatchResult } from '../batch-folder.ts';
 import { toxiproxyFlag } from '../command-for.ts';
+import { isHarnessLimited } from '../saturation.ts';
 import { timeoutsOf } from '../timeouts.ts';
 import { hasUnknownLeader } from '../unknown-leader.ts';
 import { compareCommand } from './command.ts';
 import { durabilityWarning } from './durability.ts';
 import { csvFile, exitCodeAmong } from './folder.ts';
 import { cutShortFailovers, type HarnessEvidence, harnessEffects } from './harness-effects.ts';
+import { plannedPart, withParameters } from './planned-part.ts';
 import { regionLatencies } from './region-latency.ts';
-import { mixWarning } from './same-mix.ts';
+import { logsReads, mixWarning, readsWarning, workWarning } from './same-mix.ts';
 import { countsLatency, saturatedRoundsIn, withoutLatency } from './saturated-rounds.ts';
 
 export interface CompareRequest extends Omit<TestRequest, 'system' | 'systemOptions'> {
@@ -95,6 +96,7 @@ export interface Comparison extends Overview {
   readonly valid: Results['valid'];
   /** The stored runs that were compared, if no new runs were made. */
   readonly runs?: readonly string[];
+  /** The number of runs of each system. */
   readonly rounds: number;
   /** The Toxiproxy server that was requested, without credentials. Omitted for the default. */
   readonly toxiproxy?: string;
@@ -121,6 +123,8 @@ export interface Run {
   readonly outageThresholdMs: number;
   /** The fraction of reads among the operations of the workload. */
   readonly readShare: number;
+  /** Whether its reads became entries of the log, if the run shows that. */
+  readonly logsReads?: boolean | undefined;
   readonly harness: HarnessEvidence;
   /** By name: `linearizable`. */
   readonly verdict: string;
@@ -144,11 +148,13 @@ export async function runOf(
 ): Promise<Run> {
   const recorded = withThreshold(await readRecorded(own), thresholdMs);
   const { spec } = recorded;
-  const evidence = await evidenceWithCauses(recorded);
+  const evidence = plannedPart(await evidenceWithCauses(recorded), spec);
   const attempts = measuredAttempts(evidence);
   const { outageThresholdMs, isRead, invokeNs } = attempts;
-  const { faults } =
+  const { faults: played } =
     outageThresholdMs === results.availability.windowMs ? results : await measureRun(recorded);
+  // Both lists are chronological.
+  const faults = played.slice(0, evidence.faults.length);
   const invoked = firstAtLeast(invokeNs, evidence.workloadEndNs);
   const widthMs = timelineBinMs(spec.time);
   return {
@@ -157,9 +163,12 @@ export async function runOf(
     spec,
     folder: own,
     results,
-    episodes: episodesOf(evidence).concat(faultFreeEpisode(evidence) ?? []),
+    episodes: episodesOf(evidence)
+      .map((one) => withParameters(one, spec))
+      .concat(faultFreeEpisode(evidence) ?? []),
     outageThresholdMs,
     readShare: isRead.subarray(0, invoked).reduce((sum, one) => sum + one, 0) / invoked,
+    logsReads: logsReads(attempts, evidence),
     harness: {
       ...clientLimitsIn(attempts, measuredSpan(attempts, evidence), spec.opTimeoutMs),
       cutShort: cutShortFailovers(evidence, outageThresholdMs),
@@ -215,18 +224,20 @@ export async function atThreshold(
 }
 
 function unrankedIn(runs: readonly Run[]) {
-  const withAnyRun = (matches: (results: Results) => unknown): string[] => [
-    ...new Set(runs.filter(({ results }) => matches(results)).map(({ system }) => system)),
+  const withAnyRun = (matches: (run: Run) => boolean): string[] => [
+    ...new Set(runs.filter(matches).map(({ system }) => system)),
   ];
   return {
-    invalid: withAnyRun(({ valid }) => valid === false),
-    harnessLimited: withAnyRun(({ harness }) => harness && cpuBottleneck(harness)),
+    invalid: withAnyRun(({ results }) => results.valid === false),
+    harnessLimited: withAnyRun(isHarnessLimited),
     unequalMix: mixWarning(runs),
+    unequalWork: workWarning(runs),
+    unequalReads: readsWarning(runs),
   };
 }
 
 export function tableOf(runs: readonly Run[], levelShare?: number): ComparedMetric[] {
-  const { unequalMix, ...unranked } = unrankedIn(runs);
+  const { unequalMix, unequalWork, unequalReads, ...unranked } = unrankedIn(runs);
   const isMixUnequal = unequalMix !== undefined;
   const saturated = saturatedRoundsIn(runs);
   const isHostSaturated = saturated?.areLeftOut === false;
@@ -235,7 +246,13 @@ export function tableOf(runs: readonly Run[], levelShare?: number): ComparedMetr
       ? run
       : { ...run, episodes: run.episodes.map(withoutLatency) },
   );
-  const withheld = { ...unranked, isMixUnequal, isHostSaturated };
+  const withheld = {
+    ...unranked,
+    isMixUnequal,
+    isWorkUnequal: unequalWork !== undefined,
+    areReadsUnequal: unequalReads !== undefined,
+    isHostSaturated,
+  };
   return compareEpisodes(episodesByRound(counted), withheld, levelShare);
 }
 
@@ -244,7 +261,8 @@ function overviewOf(
   levelShare = stopping?.levelShare,
 ): Overview {
   const { systems, outageThresholdMs } = request;
-  const { invalid, harnessLimited, unequalMix } = unrankedIn(runs);
+  const { invalid, harnessLimited, unequalMix, ...unequal } = unrankedIn(runs);
+  const unequalWork = unequal.unequalWork ?? unequal.unequalReads;
   const unequalDurability = durabilityWarning(runs);
   const blind = runs.filter(
     (run) => run.spec.nodes > 1 && run.spec.schedule.length > 0 && isLeaderUnknown(run),
@@ -277,6 +295,7 @@ function overviewOf(
     ...(latencyByRegion.length > 0 && { latencyByRegion }),
     ...(invalid.length > 0 && { invalid }),
     ...(unequalMix !== undefined && { unequalMix }),
+    ...(unequalWork !== undefined && { unequalWork }),
     ...(unequalDurability !== undefined && { unequalDurability }),
     ...(unknownLeader.length > 0 && { unknownLeader }),
     ...(harnessLimited.length > 0 && { harnessLimited }),
@@ -438,7 +457,7 @@ function schedulesOf(runs: readonly Run[]) {
 }
 
 const resolvedOf = (run: Run) =>
-  run.results.faults.map((fault) => {
+  run.part.faults.map((fault) => {
     const { kind, target, resolved, startMs, endMs, outcome } = fault;
     const hit = resolved.map((node) => ({
       node,
@@ -458,9 +477,9 @@ const rolesOf = (run: Run) =>
 
 /** How far apart the same fault took effect in two systems, at most. */
 function startDifferenceMs(runs: readonly Run[]): number {
-  const count = Math.max(0, ...runs.map(({ results }) => results.faults.length));
+  const count = Math.max(0, ...runs.map(({ part }) => part.faults.length));
   const differences = Array.from({ length: count }, (_, i) => {
-    const starts = runs.flatMap(({ results }) => results.faults[i]?.startMs ?? []);
+    const starts = runs.flatMap(({ part }) => part.faults[i]?.startMs ?? []);
     return Math.max(...starts) - Math.min(...starts);
   });
   return Math.max(0, ...differences);
@@ -495,7 +514,7 @@ function reportDataOf(
   if (first === undefined) return undefined;
   const { spec } = first;
   const controls = controlsOf(runs);
-  const ends = runs.flatMap(({ results }) => results.faults.map((fault) => fault.endMs));
+  const ends = runs.flatMap(({ part }) => part.faults.map((fault) => fault.endMs));
   return {
     version: 1,
     valid,

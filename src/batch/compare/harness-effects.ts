@@ -39,9 +39,9 @@ export function cutShortFailovers(
       !milestones?.quorumLosses.some(({ fromNs, toNs }) => fromNs < endNs && toNs > startNs),
   );
   const cutShort = failovers.filter(
-    ({ startNs, endNs, downtimeMs }) =>
+    ({ startNs, healingNs, downtimeMs }) =>
       downtimeMs === Infinity &&
-      !leaderships.some(({ startMs }) => startMs * 1e6 > startNs && startMs * 1e6 < endNs),
+      !leaderships.some(({ startMs }) => startMs * 1e6 > startNs && startMs * 1e6 < healingNs),
   );
   return cutShort.length / Math.max(1, failovers.length);
 }

@@ -1,27 +1,17 @@
 /** The rounds of a comparison in which the nodes waited for CPU time, which their latency shows. */
 
-import { saturated } from '#packages/core/metrics/capacity';
 import type { Episode } from '#packages/core/metrics/episodes';
 import type { SaturatedRounds } from '#reports/compare/types';
-import type { Results } from '#reports/run/results';
-import { isPaced } from '../../run/folder/recorded.ts';
-import type { TestSpec } from '../../run/spec/spec.ts';
+import { hostSaturation, type MeasuredLoad } from '../saturation.ts';
 
-interface Measured {
-  readonly round: number;
-  readonly spec: TestSpec;
-  readonly results: Pick<Results, 'harness'>;
-}
-
-/** Undefined if there are none. A closed loop saturates the host on purpose. */
-export function saturatedRoundsIn(runs: readonly Measured[]): SaturatedRounds | undefined {
+/** Returns undefined if there are none. */
+export function saturatedRoundsIn(
+  runs: readonly (MeasuredLoad & { readonly round: number })[],
+): SaturatedRounds | undefined {
   const all = [...Map.groupBy(runs, ({ round }) => round)];
   const rounds = all.flatMap(([round, own]) => {
-    const loads = own.map(
-      ({ spec, results }) => (isPaced(spec) && results.harness?.hostUtilization) || 0,
-    );
-    const hostUtilization = Math.max(...loads);
-    return hostUtilization >= saturated ? { round, hostUtilization } : [];
+    const loads = own.flatMap((run) => hostSaturation(run) ?? []);
+    return loads.length === 0 ? [] : { round, hostUtilization: Math.max(...loads) };
   });
   return rounds.length === 0 ? undefined : { rounds, areLeftOut: rounds.length < all.length };
 }

@@ -35,6 +35,7 @@ import {
 import { failoverFile } from '../file-names.ts';
 import { requireIntegers } from '../require-integers.ts';
 import type { Batch } from '../run-batch.ts';
+import { whyImpossible } from '../scorecard/impossible.ts';
 import { systemsGiven } from '../system-argument.ts';
 import { hasUnknownLeader } from '../unknown-leader.ts';
 import { worldOf } from '../world.ts';
@@ -42,7 +43,7 @@ import { concludeFailover, type MeasuredSystem } from './conclude.ts';
 import type { Expectation } from './expectation.ts';
 import { parseExpectation } from './expectation.ts';
 import { type FailoverRun, failoverRunSchema, runFailovers } from './run-failovers.ts';
-import { faultOf, wayNames, whyImpossible } from './ways.ts';
+import { faultOf, wayNames } from './ways.ts';
 
 export interface FailoverRequest extends Setup {
   /** With their options, as in `raft:electionTimeoutMs=600`. */
@@ -201,7 +202,7 @@ class Subject implements MeasuredSystem {
       throw new BadInput(`${this.name} has no leader to fail over from`);
     }
     for (const way of request.ways) {
-      const why = whyImpossible(way, this.#kind, spec);
+      const why = whyImpossible(faultOf(way).kind, spec);
       if (why !== undefined) this.impossible.set(way, why);
     }
     if (this.possible.length > 0) return;

@@ -1,12 +1,8 @@
 /** The leader failure modes of `dissent failover`, by the names that objectives use. */
 
-import { faults, isOffered } from '#nemesis/index';
 import type { FaultSpec } from '#nemesis/schedule/schedule';
 import { BadInput } from '#packages/core/errors';
 import { faultInWords } from '#reports/kit/fault-sentence';
-import { whyForbidden } from '../../run/spec/possible-faults.ts';
-import type { TestSpec } from '../../run/spec/spec.ts';
-import type { SystemKind } from '../../systems/index.ts';
 
 const slowMs = 500;
 
@@ -38,20 +34,4 @@ export function wayInWords(way: string): string {
   const { kind, ...parameters } = faultOf(way);
   if (kind === 'transfer') return 'the leader transfers leadership';
   return faultInWords(kind, { who: 'the leader', isOne: true }, { kind, ...parameters });
-}
-
-/** Why this failure mode does not apply to the system; undefined if it is worth trying. */
-export function whyImpossible(
-  way: string,
-  system: SystemKind,
-  { world, systemOptions }: Pick<TestSpec, 'world' | 'systemOptions'>,
-): string | undefined {
-  const { name, faults: possible, offers = [] } = system;
-  const { kind } = faultOf(way);
-  const fault = faults.get(kind);
-  if (fault === undefined) return `there is no fault ${kind}`;
-  if (possible?.includes(kind) === false) return `${name} does not support the fault ${kind}`;
-  if (fault.worlds?.includes(world) === false) return `not supported with --world ${world}`;
-  if (!isOffered(fault, offers)) return `${name} offers no ${kind}`;
-  return whyForbidden(kind, system, systemOptions);
 }

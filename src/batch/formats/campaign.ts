@@ -12,13 +12,16 @@ const ms = z.number().nullable();
 const faultSchema = z.strictObject({
   kind: z.string(),
   target: z.string(),
+  /** Whom it affected, as a comparison says it: `leader cut off`. Without it, `hit` counts. */
+  role: z.string().optional(),
+  /** The fault as it was scheduled. */
+  parameters: z.record(z.string(), z.unknown()).optional(),
   /** Identifies an injection across the systems that ran the same schedule. */
   firing: z.string(),
   outcome: z.enum(['installed', 'skipped', 'aborted', 'failed']),
   /** The roles of the affected nodes. */
   hit: z.array(z.enum(hitRoles)),
   lostMs: ms,
-  /** Omitted by older versions. */
   readDowntimeMs: ms.optional(),
   writeDowntimeMs: ms.optional(),
   /** The longest of these three by phase. Omitted if the system's events do not show them. */
@@ -55,7 +58,7 @@ export const campaignRunSchema = z.strictObject({
   counts: z.strictObject({ ok: z.number(), fail: z.number(), info: z.number() }),
   availability: z.number(),
   longestOutageMs: z.number(),
-  /** The run's own outage threshold. Omitted by older versions. */
+  /** The run's own outage threshold. */
   outageThresholdMs: z.number().optional(),
   /** The downtime at thresholds from `fromMs` on. Omitted if the user set the threshold. */
   byThreshold: z
@@ -77,10 +80,11 @@ export const campaignRunSchema = z.strictObject({
     )
     .optional(),
   leaderChanges: z.number(),
-  /** In the time without faults. Omitted by older versions. */
+  /** The host, or Dissent's clients or proxies, lacked CPU time. */
+  isSaturated: z.literal(true).optional(),
+  /** In the time without faults. */
   faultFree: z.strictObject({ latencyP50Ms: ms, messagesPerOp: ms, fsyncsPerOp: ms }).optional(),
   faults: z.array(faultSchema),
-  /** Omitted by older versions. */
   claims: coverageFields.claims,
   /** The names of its untested claims, if nothing else makes the run inconclusive. */
   missed: z.array(z.string()).optional(),
@@ -101,7 +105,7 @@ export type CampaignRun = z.infer<typeof campaignRunSchema>;
 
 export const campaignHuntSchema = z.strictObject({
   group: z.string(),
-  /** The command that repeats it, without its seeds. Omitted by older versions. */
+  /** The command that repeats it, without its seeds. */
   command: z.string().optional(),
   /** Paths in it are relative to the campaign's folder. */
   result: huntResultSchema,
@@ -151,9 +155,9 @@ export const campaignSchema = z.strictObject({
   /** True until its end is recorded, so also while it runs and after it was killed. */
   interrupted: z.boolean(),
   command: z.string(),
-  /** Identifies the options of its tests. Omitted by older versions, and if its shards differ. */
+  /** Identifies the options of its tests. Omitted if its shards differ. */
   testDigest: z.string().optional(),
-  /** Identifies the code under test. Omitted for built-in algorithms, and by earlier releases. */
+  /** Identifies the code under test. Omitted for built-in algorithms. */
   programDigest: z.string().optional(),
   /** The cells that got no time, such as `real raft clocks`. */
   notRun: z.array(z.string()),

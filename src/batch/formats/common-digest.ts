@@ -8,7 +8,7 @@ interface Part {
 }
 
 /**
- * The digest that all parts have. Undefined if one has none, as in earlier releases. Throws
+ * Returns the digest that all parts have, or undefined if one has none. Throws
  * BadInput if two differ.
  */
 export function commonDigest(parts: readonly Part[]): string | undefined {

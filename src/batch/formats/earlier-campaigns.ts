@@ -14,8 +14,6 @@ export interface CampaignFolder {
   readonly campaign: Campaign | undefined;
 }
 
-const campaignsMax = 7;
-
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 /** Yields the folders that are those of campaigns. It holds only one result at a time. */
@@ -69,18 +67,11 @@ export const campaignsBeside = (folder: string): Iterable<CampaignFolder> =>
   campaignsIn(foldersBeside(folder, (order) => order !== 0));
 
 /**
- * The campaigns with which one is compared, the latest first, and the folders among them that
- * cannot be read.
+ * Yields the campaigns before this one that have one of its systems, the latest first, and the
+ * folders among them that cannot be read.
  */
-export function earlierCampaigns(
-  folder: string,
-  campaign: Campaign,
-): { readonly campaigns: readonly Campaign[]; readonly unreadable: readonly string[] } {
-  const [campaigns, unreadable]: [Campaign[], string[]] = [[], []];
+export function* earlierCampaigns(folder: string, campaign: Campaign): Generator<CampaignFolder> {
   for (const other of campaignsIn(foldersBeside(folder, (order) => order < 0))) {
-    if (other.campaign === undefined) unreadable.push(other.folder);
-    else if (isEarlier(other.campaign, campaign)) campaigns.push(other.campaign);
-    if (campaigns.length === campaignsMax) break;
+    if (other.campaign === undefined || isEarlier(other.campaign, campaign)) yield other;
   }
-  return { campaigns, unreadable };
 }

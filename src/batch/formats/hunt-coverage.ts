@@ -151,7 +151,7 @@ const sourceSchema = z.strictObject({
   notes: z.array(z.string()).readonly(),
 });
 
-/** Results of older versions omit them all. */
+/** What a hunt has covered. A field is omitted if the hunt did not measure it. */
 export const coverageFields = {
   /** Every checker, declared invariant and planned fault kind, with its evidence over all tests. */
   claims: z.array(claimSchema).readonly().optional(),
@@ -160,18 +160,28 @@ export const coverageFields = {
    * that no test had counts 0.
    */
   tested: z.record(z.string(), counts).optional(),
-  /** By kind of operation, such as `cas of register`. */
+  /** The operations by kind, such as `cas of register`, with `ok`, `failed` and an `error`. */
   outcomes: operationsSchema.optional(),
+  /** The crash points that were observed, and the faults that were injected at each. */
   crashPoints: z.array(crashPointSchema).optional(),
-  /** How deeply the protocol of an external system was tested. */
+  /** How deeply the protocol of an external system was tested. `inferred` is as in `test.json`. */
   protocol: protocolSchema.optional(),
-  /** Stepped nodes: the tests in the precise simulator, or not in one ordinary process. */
+  /**
+   * Stepped nodes: the tests by mode (`isolated`, `shim`, `outsideLoop`) or `unrepeatable`, with
+   * the first `difference` of two runs or the loader's `error`.
+   */
   fallbacks: fallbacksSchema.optional(),
-  /** Stepped nodes: the episodes that the tests and their searches have run, and their inputs. */
+  /**
+   * Stepped nodes and servers: the `episodes` that the tests and their searches have run, their
+   * `inputs`, and the `suspects` that their test did not confirm.
+   */
   explored: z.strictObject({ episodes: z.int(), inputs: z.int(), suspects: z.int() }).optional(),
-  /** With `--coverage`: the lines and functions of the program's own source. */
+  /**
+   * With `--coverage`: `notes`, and the `files` of the program's own source, each with its `path`,
+   * `hash`, `reached` and `unreached` lines, and `functions`.
+   */
   source: sourceSchema.optional(),
-  /** Every signature that a test showed. */
+  /** Every signature that a test showed, with its `tests`, `seeds` and, if it is muted, `known`. */
   signatures: z.array(signatureSchema).optional(),
   /** The first 1000 seeds that passed, and the first 1000 others. */
   seeds: z.array(seedSchema).optional(),

@@ -13,7 +13,7 @@ import { formatFields, modelList } from '#packages/core/format-fields';
 import { activeTestsNeeded, missingEvidence } from '#reports/hunt/coverage';
 import { simplestFirst } from '#reports/hunt/entries';
 import { exitCodeOf, exitCodeOfFailures, validityOf } from '../../run/analyze/verdict.ts';
-import { bugOf, familiesOf, isVague } from '../hunt/grouping.ts';
+import { bugOf, familiesOf, hasManyCauses } from '../hunt/grouping.ts';
 import type { HuntSubject } from '../hunt/subject.ts';
 import { commonDigest } from './common-digest.ts';
 import { coverageFields, type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
@@ -22,9 +22,11 @@ import { leadsSchema, sumOfLeads } from './hunt-leads.ts';
 export const failureSchema = z.strictObject({
   /** The seed that generated the failing test. */
   seed: z.number().int(),
+  /** The kind of check that found it: `checker`, `invariant`, `liveness` or `crash`. */
   by: z.enum(['checker', 'invariant', 'liveness', 'crash']),
   /** The checker or invariant that found it. */
   invariant: z.string(),
+  /** What went wrong. */
   explanation: z.string(),
   /** The new signatures of the seed's run, beginning with the one that the repro preserves. */
   signatures: z.array(z.string()).optional(),
@@ -69,19 +71,9 @@ export const failureSchema = z.strictObject({
 });
 export type HuntFailure = z.infer<typeof failureSchema>;
 
-const guidanceSchema = z.strictObject({
-  /** Distinct features that were reached. */
-  features: z.number().int(),
-  /** Tests in the corpus at the start and at the end. */
-  loaded: z.number().int(),
-  kept: z.number().int(),
-  /** Seconds since the start, and the features reached by then. */
-  curve: z.array(z.tuple([z.number(), z.number().int()])),
-});
-export type Guidance = z.infer<typeof guidanceSchema>;
-
 /** The additive counts of any number of seeds. */
 const countFields = {
+  /** The number of tests. */
   runs: z.number().int(),
   /** Inconclusive tests, such as those whose history was too hard to check. */
   undecided: z.number().int(),
@@ -105,7 +97,10 @@ const countFields = {
       }),
     )
     .optional(),
-  /** The violated rules that left tests inconclusive, because no harm followed. */
+  /**
+   * The violated rules that left tests inconclusive, because no harm followed. Each has its
+   * `signature`, `explanation`, first `seed`, and the numbers of `tests` and `continuations`.
+   */
   leads: leadsSchema.optional(),
   virtualSeconds: z.number(),
   /** How often each coverage point was reached, over all runs. */
@@ -113,8 +108,8 @@ const countFields = {
   /** One for each distinct failure that is not known. */
   failures: z.array(failureSchema),
   ...coverageFields,
-  /** Of a guided hunt, per shard. */
-  guidance: z.array(guidanceSchema).optional(),
+  /** The number of tests that were loaded from the corpus, summed over the shards. */
+  corpusTests: z.number().int().optional(),
 } as const;
 
 export const huntCountsSchema = z.strictObject(countFields);
@@ -125,8 +120,9 @@ const identityFields = {
   /** Default: `sim`. */
   world: z.enum(['sim', 'real']).optional(),
   system: z.string(),
-  /** The first seed, and which part of the seeds after it this hunt took. */
+  /** The first seed. */
   seed: z.number().int(),
+  /** Which part of the seeds this hunt took. */
   shard: z.strictObject({ index: z.number().int(), of: z.number().int() }),
   /** The number of seeds over all shards, and the parts that are fixed for all tests. */
   asked: z.strictObject({
@@ -135,7 +131,6 @@ const identityFields = {
     workload: z.string().optional(),
     consistencyModels: modelList.optional(),
     nemesis: z.array(z.string()).optional(),
-    guided: z.boolean().optional(),
     coverage: z.boolean().optional(),
     /** Other fields of a test request, such as `check` and `faultFiles`. */
     test: z.record(z.string(), z.unknown()).optional(),
@@ -150,13 +145,14 @@ export const huntResultSchema = z.strictObject({
   ...formatFields,
   valid: z.union([z.boolean(), z.literal('unknown')]),
   ...identityFields,
-  /** Identifies the code under test. Omitted for built-in algorithms, and by earlier releases. */
+  /** Identifies the code under test. Omitted for built-in algorithms. */
   programDigest: z.string().optional(),
   /** The hunt was interrupted before its limit. */
   interrupted: z.literal(true).optional(),
   /** The harness failure that ended the hunt early. */
   harnessFailure: z.string().optional(),
   ...countFields,
+  /** The duration of the hunt; after a merge, that of the slowest shard. */
   seconds: z.number(),
   seedsPerSecond: z.number(),
   /** The coverage points that were never reached, and thus not tested. */
@@ -187,7 +183,7 @@ export function sumOf(a: HuntCounts, b: HuntCounts): HuntCounts {
   undecidedSeeds.sort((one, other) => one.seed - other.seed);
   const harnessErrors = (a.harnessErrors ?? 0) + (b.harnessErrors ?? 0);
   const leads = sumOfLeads(a.leads, b.leads);
-  const guidance = [...(a.guidance ?? []), ...(b.guidance ?? [])];
+  const corpusTests = (a.corpusTests ?? 0) + (b.corpusTests ?? 0);
   return {
     runs: a.runs + b.runs,
     undecided: a.undecided + b.undecided,
@@ -201,7 +197,7 @@ export function sumOf(a: HuntCounts, b: HuntCounts): HuntCounts {
     coverage: sumOfCounts(a.coverage, b.coverage),
     failures: [...a.failures.filter((one) => !isReplaced(one, b)), ...b.failures],
     ...sumOfCoverage(a, b),
-    ...(guidance.length === 0 ? {} : { guidance }),
+    ...(corpusTests > 0 && { corpusTests }),
   };
 }
 
@@ -354,7 +350,7 @@ function smallestOfEach(failures: readonly HuntFailure[]): HuntFailure[] {
   const keyOf = (failure: HuntFailure): string | undefined => {
     const [first] = identitiesOf(failure);
     if (first === undefined) return undefined;
-    const families = isVague(first) ? familiesOf(failure.faultKinds).sort() : [];
+    const families = hasManyCauses(first) ? familiesOf(failure.faultKinds).sort() : [];
     return [bugOf(first), ...new Set(families)].join();
   };
   const groups = Map.groupBy(failures, (one) => keyOf(one) ?? one);

@@ -1,4 +1,10 @@
-/** The tests of a hunt and their results. They are plain data, because they cross threads. */
+/**
+ * The input and the result of one test of a hunt. Both are plain data, because they cross threads.
+ *
+ * A lead is a violated protocol rule that has done no harm yet, and a continuation is a further run
+ * that tries to make it harmful. A crash point is a moment, such as a disk call, at which a later
+ * test crashes a node.
+ */
 
 import type { SourceCoverage } from '#packages/core/source-coverage';
 import type { Verdict } from '../../run/analyze/verdict.ts';
@@ -6,56 +12,71 @@ import type { Outcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Sighting } from '../../run/triggers/observer.ts';
 import type { Suspicion } from '../../run/triggers/suspicions.ts';
-import type { Feature } from '../../sim/feature.ts';
 import type { Explored } from '../../system-kind/episode.ts';
 import type { Fallbacks } from '../formats/hunt-coverage.ts';
 import type { ElectionTimeout } from './protocol-depth.ts';
 import type { Repro } from './repro/repro.ts';
 import type { TestFacts } from './search-coverage.ts';
 
-/** A test of a hunt: `spec`, or else the one that the seed generates. */
+/**
+ * Identifies a test of a hunt. The test is `spec` if that is given, and else is generated from the
+ * seed.
+ */
 export interface Origin {
   readonly seed: number;
+  /** A test that replaces the one that the seed generates, such as that of a crash point. */
   readonly spec?: TestSpec | undefined;
-  /** The hunt cannot pass without a later test, which may do the first check of determinism. */
-  readonly isFollowed?: boolean;
+  /** The episodes of the seed's search, for a server. See `server-search.ts`. */
+  readonly episodes?: readonly TestSpec[];
+  /** Whether this is the hunt's first test, which must show that the system can be simulated. */
+  readonly isFirst?: boolean;
 }
 
-/** What a hunt keeps of one test: its outcome without the history, unless it failed. */
+/** The result of one test, as the hunt keeps it. Only a failed test may keep its history. */
 export interface Attempt<O extends Outcome = Outcome> {
   readonly seed: number;
   readonly verdict: Verdict;
   readonly virtualSeconds: number;
+  /** The work of a simulated test. See `work.ts`. */
+  readonly workMs?: number;
   readonly coverage: Readonly<Record<string, number>>;
+  /** What the test has covered, for the hunt's summary. */
   readonly facts: TestFacts;
-  /** If the hunt measured it after its start. */
+  /** The election timeout, if its measurement was deferred until after the hunt's start. */
   readonly electionTimeout?: ElectionTimeout;
-  /** If its run has revised what the hunt had inferred. */
+  /**
+   * The revised mapping of protocol messages, if this run corrected the one that the hunt inferred.
+   */
   readonly inferred?: TestSpec['inferred'];
-  /** Why the harness could not finish it. The verdict is then inconclusive. */
+  /** Why the harness could not finish the test. The verdict is then inconclusive. */
   readonly harnessError?: string;
-  /** Of a simulated program. */
-  readonly traceHash?: string | undefined;
-  /** Of a new simulated failure: its repro before shrinking and verification. */
+  /** The repro of a new simulated failure, before it is shrunk and verified. */
   readonly unshrunk?: Repro | undefined;
-  /** Of a failure, if runs are costly, so that shrinking need not repeat its run. */
+  /**
+   * The outcome of a failed test. It is kept where runs are costly, so that shrinking need not
+   * repeat the run.
+   */
   readonly outcome?: O;
   /**
-   * Its inconclusive simulated test, if that needs a run folder: a server sent a response that made
-   * no sense, or its seed generates another test.
+   * The test, if it is simulated and inconclusive and needs a run folder: either a server sent a
+   * response that no rule of the adapter explains, or the seed alone would generate another test.
    */
   readonly unexplained?: TestSpec;
-  /** The command that replays that folder. */
+  /** The command that replays the run folder of an `unexplained` test. */
   readonly replay?: string;
-  /** With `findsPoints` or `features`: the test, and what it reached. */
+  /**
+   * The test as it ran, for the search of crash points. That search derives further tests from it,
+   * using the events (`sightings`) and the suspicious responses (`suspicions`) of the run.
+   */
   readonly spec?: TestSpec;
-  readonly features?: readonly Feature[] | undefined;
   readonly sightings?: readonly Sighting[] | undefined;
   readonly suspicions?: readonly Suspicion[] | undefined;
-  /** How often the search continued from its lead. */
+  /** How many continuations were run from the test's lead. See `pursue-lead.ts`. */
   readonly continuations?: number | undefined;
+  /** The work of the search that preceded a test of stepped nodes. */
   readonly explored?: Explored | undefined;
+  /** The slower ways of running the program that the test needed. */
   readonly fallbacks?: Fallbacks | undefined;
-  /** With `coversLines`: what its worker has reached so far. */
+  /** The source lines that the test's worker has covered so far, if `coversLines` is set. */
   readonly source?: SourceCoverage | undefined;
 }

@@ -1,6 +1,7 @@
 /**
- * A frequent bug ends most tests before they reach a rarer one. So a hunt that continues past it
- * turns to tests that lack something that all its occurrences had.
+ * Steers a hunt away from failures that it has already found. A frequent bug ends most tests before
+ * they reach a rarer one, so a hunt that continues past it prefers tests that lack one of its
+ * traits. A trait is a workload, a cluster size or a fault kind that every occurrence had.
  */
 
 import { independentStream, pick } from '#packages/core/random/random';
@@ -17,15 +18,21 @@ const traitsOf = (
   kinds: readonly string[],
 ): string[] => [`workload ${workload}`, `nodes ${nodes}`, ...kinds.map(faultTrait)];
 
-/** A rarer failure costs fewer tests than avoiding it would. */
+/**
+ * A failure is avoided once it has ended this many tests, and this fraction of all. A rarer failure
+ * costs fewer tests than avoiding it would.
+ */
 const frequent = { tests: 3, share: 0.1 };
 
 /** Tracks what the tests of each frequent failure have in common. */
 export class Recurrences {
-  /** By the seed of a saved failure. */
+  /** The occurrences of each saved failure and their common traits, by the failure's seed. */
   readonly #bySeed = new Map<number, { readonly tests: number; readonly traits: string[] }>();
 
-  /** `kinds`: the faults that this occurrence may have needed. */
+  /**
+   * Records an occurrence of the failure that was saved under `seed`. `kinds` are the faults that
+   * this occurrence may have needed.
+   */
   add(seed: number, facts: TestFacts, kinds: readonly string[]): void {
     const own = traitsOf(facts, kinds);
     const { tests = 0, traits = own } = this.#bySeed.get(seed) ?? {};
@@ -33,14 +40,14 @@ export class Recurrences {
   }
 
   avoidedAfter(runs: number): Avoided {
-    const least = Math.max(frequent.tests, frequent.share * runs);
+    const minTests = Math.max(frequent.tests, frequent.share * runs);
     return [...this.#bySeed.values()]
-      .filter(({ tests, traits }) => tests >= least && traits.length > 0)
+      .filter(({ tests, traits }) => tests >= minTests && traits.length > 0)
       .map(({ traits }) => traits);
   }
 }
 
-/** Other bugs may need the same traits. */
+/** One test in this many is left unchanged, because other bugs may need the same traits. */
 const unchangedOneIn = 3;
 
 const redrawsMax = 6;
@@ -59,21 +66,24 @@ export function avoiding(
   if (random.below(unchangedOneIn) === 0) return planned;
   const kindsIn = ({ schedule, episode }: TestSpec): readonly string[] =>
     episode?.faults ?? schedule.map(({ fault }) => fault.kind);
-  const risksOf = (spec: TestSpec): Avoided => {
+  const avoidedTraitSetsIn = (spec: TestSpec): Avoided => {
     const own = traitsOf(spec, kindsIn(spec));
     return avoided.filter((traits) => traits.every((one) => own.includes(one)));
   };
   let best = planned;
-  // Another seed would not share a costly start.
+  // A test with a `startSeed` resumes a checkpoint of a started cluster. It is not replaced,
+  // because another seed would need a start of its own.
   const redraws = planned.startSeed === undefined ? redrawsMax : 0;
-  for (let i = 0; i < redraws && risksOf(best).length > 0; i += 1) {
+  for (let i = 0; i < redraws && avoidedTraitSetsIn(best).length > 0; i += 1) {
     const other = generate(random.below(2 ** 30));
-    if (risksOf(other).length < risksOf(best).length) best = other;
+    if (avoidedTraitSetsIn(other).length < avoidedTraitSetsIn(best).length) best = other;
   }
-  const risky = risksOf(best).flat();
-  const needed = kindsIn(best).filter((kind) => risky.includes(faultTrait(kind)));
-  if (needed.length === 0) return best;
-  const dropped = pick(random, needed);
+  // If the best test still has all traits of a frequent failure, drop one of its fault kinds.
+  const avoidedTraits = avoidedTraitSetsIn(best).flat();
+  const avoidedKinds = kindsIn(best).filter((kind) => avoidedTraits.includes(faultTrait(kind)));
+  if (avoidedKinds.length === 0) return best;
+  const dropped = pick(random, avoidedKinds);
+  // A test of stepped nodes has an episode, which lists fault kinds instead of a schedule.
   const { episode } = best;
   if (episode) {
     const faults = episode.faults.filter((kind) => kind !== dropped);

@@ -1,13 +1,17 @@
-/** Decides from a hunt's probe whether its tests share their starts. */
+/**
+ * Decides whether a hunt's tests share one start of the cluster, by branching from a checkpoint.
+ * That pays only if a start is costly, which the hunt's probe (a trial run) measures.
+ */
 
 import type { ProgramRun } from '../../run/programs/jobs.ts';
 import { hasJvm } from './generate/costly-clients.ts';
 import { declaredSpace } from './generate/declared.ts';
 import type { HuntSubject } from './subject.ts';
 
+/** A start is costly from this many simulated system calls, or this much CPU time. */
 const costly = { steps: 20_000, cpuMs: 1000 };
 
-/** Another machine may be this many times slower. */
+/** Another machine may be this many times slower, and may therefore decide differently. */
 const speedRange = 2;
 
 /**
@@ -21,6 +25,7 @@ export function isStartCostly(
   onNote: ((message: string) => void) | undefined,
 ): boolean {
   const { startSteps = 0, startCpuMs = 0, host } = probed;
+  // This is the adapter's field `hunt`, or undefined for a built-in algorithm.
   const space = declaredSpace(subject);
   if (space?.sharedStart !== undefined) return space.sharedStart;
   if (startSteps >= costly.steps || hasJvm(host)) return true;

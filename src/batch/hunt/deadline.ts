@@ -10,10 +10,16 @@ import {
 import { budgetClock } from '../budget-clock.ts';
 import { type HuntCounts, noCounts } from '../formats/hunt-result.ts';
 
-/** A tiny budget asks for one test, which may have to start a large program first. */
-const leastMs = 40_000;
+/**
+ * The shortest time until the deadline. Even a tiny budget should finish one test, which may have
+ * to start a large program first.
+ */
+const minLimitMs = 40_000;
 
-/** A running test reports every `slowTestMs`, unless a single step takes longer. */
+/**
+ * A slow test's progress report that is older than this is ignored. A running test reports every
+ * `slowTestMs`, unless a single step takes longer.
+ */
 const staleMs = 2 * slowTestMs;
 
 function remedyFor({ outage, virtualMs }: SlowTest, seconds: number): string {
@@ -26,33 +32,33 @@ function remedyFor({ outage, virtualMs }: SlowTest, seconds: number): string {
     : `use ${budget} or more, an optimized build, --nodes 3, or --world real`;
 }
 
-/** The hunt's signal is then that of the deadline. */
+/** Options with a deadline. If it is set, the hunt's `signal` is the deadline's signal. */
 export interface WithDeadline {
   readonly deadline?: Deadline | undefined;
 }
 
 export class Deadline implements Disposable {
-  /** Aborted by the deadline, or with the hunt's own signal. */
+  /** Aborts when the deadline expires, or when the hunt's own signal aborts. */
   readonly signal: AbortSignal;
   readonly #expired = new AbortController();
   readonly #limitMs: number;
-  readonly #watching = new DisposableStack();
-  /** By seed: the latest report of each slow test that has not finished. */
+  readonly #subscriptions = new DisposableStack();
+  /** The latest report of each slow test that has not finished, by seed. */
   readonly #reports = new Map<number, { readonly test: SlowTest; readonly atMs: number }>();
 
   constructor(budgetSeconds: number, signal: AbortSignal | undefined) {
     const budgetMs = 1000 * budgetSeconds;
-    this.#limitMs = Math.max(leastMs, budgetMs + Math.max(slowTestMs, budgetMs / 10));
+    this.#limitMs = Math.max(minLimitMs, budgetMs + Math.max(slowTestMs, budgetMs / 10));
     this.signal = AbortSignal.any([this.#expired.signal, ...(signal ? [signal] : [])]);
-    this.#watching.use(
+    this.#subscriptions.use(
       followSlowTests((test) => {
         if (typeof test !== 'string' && 'realMs' in test)
           this.#reports.set(test.seed, { test, atMs: performance.now() });
       }),
     );
-    this.#watching.use(
+    this.#subscriptions.use(
       budgetClock().after(this.#limitMs, () => {
-        this.#watching.dispose();
+        this.#subscriptions.dispose();
         if (!this.signal.aborted) this.#expired.abort();
       }),
     );
@@ -62,25 +68,30 @@ export class Deadline implements Disposable {
     return this.#expired.signal.aborted;
   }
 
-  /** A failure is verified and saved however long that takes. */
+  /**
+   * Records that a test has finished. A failure cancels the deadline, because it must be verified
+   * and saved however long that takes.
+   */
   onFinished(seed: number, hasFailed: boolean): void {
     this.#reports.delete(seed);
-    if (hasFailed) this.#watching.dispose();
+    if (hasFailed) this.#subscriptions.dispose();
   }
 
   /**
-   * Returns the abandoned tests that are inconclusive. One that merely began too late counts for
-   * nothing, as if it had not begun, and is passed to `onNote`. `seed` is the hunt's first.
+   * Returns the counts of the abandoned tests that are inconclusive: those that were in an outage
+   * or ran for most of the time, or all of them if no test has finished. Tests that merely began
+   * too late are not counted, which `onNote` reports. `runs` is the number of finished tests, and
+   * `seed` is the hunt's first seed.
    */
   abandoned(runs: number, seed: number, onNote?: (text: string) => void): HuntCounts {
     const ended = `the time budget ended the hunt after ${duration(this.#limitMs)}`;
     const tests = [...this.#reports.values()].flatMap(({ test, atMs }) =>
       runs === 0 || performance.now() - atMs < staleMs ? test : [],
     );
-    const isSuspect = ({ outage, realMs, purpose }: SlowTest): boolean =>
+    const isInconclusive = ({ outage, realMs, purpose }: SlowTest): boolean =>
       runs === 0 || (!purpose && (outage !== undefined || realMs > this.#limitMs / 2));
     const seconds = Math.round(this.#limitMs / 1000);
-    const undecidedSeeds = tests.filter(isSuspect).map((test) => ({
+    const undecidedSeeds = tests.filter(isInconclusive).map((test) => ({
       seed: test.seed,
       reason: `${ended}; ${remedyFor(test, seconds)}. Last seen ${stateOf(test)}`,
     }));
@@ -95,6 +106,6 @@ export class Deadline implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#watching.dispose();
+    this.#subscriptions.dispose();
   }
 }

@@ -1,4 +1,8 @@
-/** A harness error in one test says nothing about the system, and must not end a hunt of hours. */
+/**
+ * Handles errors of the harness itself. Such an error in one test says nothing about the system and
+ * must not end a hunt of hours, so the test becomes inconclusive. Only a series of errors stops the
+ * hunt.
+ */
 
 import {
   BadInput,
@@ -19,7 +23,7 @@ import type { HuntSubject } from './subject.ts';
 export const isHarnessError = (error: unknown): boolean =>
   ![BadInput, Undecided, Interrupted].some((kind) => error instanceof kind);
 
-/** The result of a test that the harness could not finish. */
+/** Returns the inconclusive result of a test that the harness could not finish. */
 export function unfinished(
   seed: number,
   spec: TestSpec,
@@ -28,49 +32,63 @@ export function unfinished(
 ): Attempt {
   const isExpected = error instanceof HarnessFailure || error instanceof BadInput;
   const harnessError = isExpected ? error.message : String(Object(error).stack ?? error);
-  const isOurs = !(error instanceof GlueFailure);
-  const reason = `${isOurs ? 'the harness failed: ' : ''}${harnessError.replace(/\n\s*/g, '; ')}`;
+  const isHarnessFault = !(error instanceof GlueFailure);
+  const reason = `${isHarnessFault ? 'the harness failed: ' : ''}${harnessError.replace(/\n\s*/g, '; ')}`;
   const verdict = { kind: 'undecided', reason } as const;
   const facts = factsOf({ spec, outcome: { verdict, history: [], claims: [] } }, subject);
-  return { seed, verdict, virtualSeconds: 0, coverage: {}, facts, ...(isOurs && { harnessError }) };
+  return {
+    seed,
+    verdict,
+    virtualSeconds: 0,
+    coverage: {},
+    facts,
+    ...(isHarnessFault && { harnessError }),
+  };
 }
 
-/** This many in a row have a lasting cause, such as a missing program or a full disk. */
-const inARowMax = { atFirst: 3, later: 10 };
+/**
+ * The hunt stops after this many consecutive errors: `atFirst` until a test has finished, and
+ * `later` from then on. Such a series has a lasting cause, such as a missing program or a full
+ * disk.
+ */
+const consecutiveErrorsMax = { atFirst: 3, later: 10 };
 
 /** Tracks and reports the tests of a hunt that the harness could not finish. */
 export class HarnessErrors {
   readonly #onTrouble: ((message: string) => void) | undefined;
-  #inARow: string[] = [];
+  #consecutiveErrors: string[] = [];
   #hasFinishedTest = false;
 
   constructor(onTrouble: ((message: string) => void) | undefined) {
     this.#onTrouble = onTrouble;
   }
 
-  get isHopeless(): boolean {
-    return this.#inARow.length >= inARowMax[this.#hasFinishedTest ? 'later' : 'atFirst'];
+  get hasTooMany(): boolean {
+    return (
+      this.#consecutiveErrors.length >=
+      consecutiveErrorsMax[this.#hasFinishedTest ? 'later' : 'atFirst']
+    );
   }
 
-  /** The latest error, if they have stopped the hunt. */
+  /** The latest error, if consecutive errors have stopped the hunt. */
   get stoppedBy(): string | undefined {
-    return this.isHopeless ? this.#inARow.at(-1) : undefined;
+    return this.hasTooMany ? this.#consecutiveErrors.at(-1) : undefined;
   }
 
   /** The first error, if no test has finished. */
-  get onlyOutcome(): HarnessFailure | undefined {
-    const [first] = this.#inARow;
+  get fatalError(): HarnessFailure | undefined {
+    const [first] = this.#consecutiveErrors;
     return this.#hasFinishedTest || first === undefined ? undefined : new HarnessFailure(first);
   }
 
   add({ seed, harnessError }: Attempt): void {
     if (harnessError === undefined) {
-      if (!this.isHopeless) [this.#inARow, this.#hasFinishedTest] = [[], true];
+      if (!this.hasTooMany) [this.#consecutiveErrors, this.#hasFinishedTest] = [[], true];
       return;
     }
-    if (harnessError !== this.#inARow.at(-1)) {
+    if (harnessError !== this.#consecutiveErrors.at(-1)) {
       this.#onTrouble?.(`seed ${seed}: the harness failed: ${harnessError.split('\n', 1)[0]}`);
     }
-    this.#inARow.push(harnessError);
+    this.#consecutiveErrors.push(harnessError);
   }
 }

@@ -1,4 +1,7 @@
-/** Gives a simulated hunt the protocol rules, if its adapter maps no messages. */
+/**
+ * Infers a mapping from a system's messages to those of Raft or Paxos, so that a simulated hunt can
+ * check the protocol rules although the adapter maps no messages.
+ */
 
 import type { Inference } from '../../run/messages/infer/infer.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -7,21 +10,26 @@ import type { Captured } from '../../sim/runtime/net/capture.ts';
 import { ignoreInterruption, type Workers } from '../worker/workers.ts';
 import type { HuntSubject } from './subject.ts';
 
-/** Users cannot edit a shipped adapter. */
-export const isUsers = ({ system, systemFile }: TestSpec): boolean =>
+/**
+ * Whether the test's system is the user's own. A shipped adapter gets neither inferences nor
+ * advice, because users cannot edit it.
+ */
+export const isUserSystem = ({ system, systemFile }: TestSpec): boolean =>
   systemFile !== undefined || system === 'maelstrom';
 
 /**
- * `like` is any test of the hunt. `trial` is the traffic of the hunt's probe, if that has sent
- * requests.
+ * Returns the inferred mapping or the reason why none can be inferred, and an empty result if the
+ * system needs none. `sampleTest` is any test of the hunt. `trial` is the traffic of the trial run
+ * that began the hunt, if that run sent requests.
  */
 export async function inferFor(
   subject: HuntSubject,
-  like: TestSpec,
+  sampleTest: TestSpec,
   trial: Captured | undefined,
   workers: Workers,
 ): Promise<Inference> {
-  if (!isUsers(like) || subject.nodes === 1 || !offerIn(like)?.isUnmapped) return {};
+  if (!isUserSystem(sampleTest) || subject.nodes === 1 || !offerIn(sampleTest)?.isUnmapped)
+    return {};
   const { system, systemFile, systemOptions = {}, nodes, workload, workloadFile } = subject;
   const request = {
     system,

@@ -1,6 +1,6 @@
 /**
- * The coverage points that an adapter defines by log lines. Passing runs are deleted, so nothing
- * else tells what their nodes did.
+ * Measures the coverage points that an adapter defines as log patterns. Passing runs are deleted,
+ * so nothing else tells what their nodes did.
  */
 
 import type { FinishedRun } from '../../run/analyze/check.ts';

@@ -1,8 +1,13 @@
 /**
- * Chooses the host of a program in the explorer and the step loop. One ordinary process for all
- * nodes and tests is fastest, but is right only if the program is deterministic and keeps nothing
- * in globals. So a sample of the tests, and every new failure, also runs with a process for each
- * start of a node.
+ * Chooses the host in which a program runs under the explorer and the step loop. There are three:
+ *
+ * - shared: one ordinary process for all nodes and tests;
+ * - isolated: an ordinary process for each start of a node;
+ * - shim: the simulated runtime, which also controls clocks, random numbers and threads.
+ *
+ * The shared host is fastest, but is right only if the program is deterministic and keeps nothing
+ * in globals. So a sample of the tests, and every new failure, also runs isolated. If the two runs
+ * differ, the hunt may fall back to a slower host.
  */
 
 import type { Claim } from '#packages/core/claim';
@@ -15,50 +20,56 @@ import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { defaultSimOptions } from '../../sim/test-options.ts';
 import { type Fallback, type Fallbacks, untimedFallback } from '../formats/hunt-coverage.ts';
+import type { SimulatedOptions } from './run-simulated.ts';
 import type { Run } from './runner.ts';
 
 type LoopOptions = NonNullable<NonNullable<TestSpec['sim']>['stepLoop']>;
-type RunWith = (options: LoopOptions) => Promise<LoopRun>;
+/** How a test is repeated, if that differs from its first run. */
+type Repeat = Pick<SimulatedOptions, 'isFresh'>;
+export type RunTest = (spec: TestSpec, repeat?: Repeat) => Promise<SimulatedOutcome>;
+type RunWith = (options: LoopOptions, repeat?: Repeat) => Promise<LoopRun>;
 
 export interface LoopRun extends Run<SimulatedOutcome> {
   readonly fallbacks?: Fallbacks;
 }
 
 interface Decision {
-  /** The run of the test that counts. Without one, the test runs again in the fallback. */
+  /** Which run of the test counts. If neither does, the test runs again in the fallback host. */
   readonly counts?: 'shared' | 'isolated';
   /** The host of all later tests. */
   readonly fallback?: FallbackHost;
-  /** For the failures that the test no longer has in the fallback. */
+  /** The excuse for the failures that the test no longer has in the fallback host. */
   readonly excuse?: ExcuseName;
 }
 
-/** By what `diagnose` has found out about the program. */
+/** The decision for each result of `diagnose`. */
 const decisions = {
   deterministic: { counts: 'shared' },
-  // When a shared process exits, it takes the other nodes' effects with it, and any may be the
-  // cause.
+  // The exit of a shared process also loses the effects of the other nodes, and any node may have
+  // caused it.
   crashes: { counts: 'isolated' },
   'has-globals': { fallback: 'isolated' },
   'reads-clock': { fallback: 'shim', excuse: 'real-clock' },
   nondeterministic: { fallback: 'shim', excuse: 'unrepeated-failure' },
 } as const satisfies Record<string, Decision>;
 
-/** The intervals between two comparisons grow by this factor, up to a limit. */
+/** The intervals between comparisons of the hosts grow by `factor`, up to `longest` tests. */
 const sampling = { factor: 5, longest: 1000 };
 /**
- * A comparison waits this many tests for one with a few restarts, each of which costs a process.
+ * A comparison that is due waits up to this many tests for a test with between 1 and `fewRestarts`
+ * restarts. Restarts reveal globals, but each costs a process in the isolated host.
  */
-const restartPatience = 6;
+const comparisonWaitMax = 6;
 const fewRestarts = 3;
-/** It waits three times as long to avoid a test with more than these. */
+/** A comparison waits three times as long to avoid a test with more restarts than this. */
 const manyRestarts = 15;
 /**
- * In the simulated runtime, runs in one process and in many differ anyway, so some tests have many.
+ * In the simulated runtime, one test in this many is isolated. Shared and isolated runs always
+ * differ there, so they cannot be compared.
  */
 const isolatedOneIn = 8;
 
-const states = perCommand(() => new Map<string, LoopModes>());
+const modesBySystem = perCommand(() => new Map<string, LoopModes>());
 
 const withOptions = (spec: TestSpec, stepLoop: LoopOptions): TestSpec => ({
   ...spec,
@@ -78,38 +89,55 @@ const hasCrash = ({ outcome }: LoopRun): boolean => outcome.ends.length > 0;
 const hasStall = ({ verdict }: SimulatedOutcome): boolean =>
   symptomsIn(verdict).some(({ by }) => by === 'liveness');
 
+const onlyStalls = (outcome: SimulatedOutcome): boolean =>
+  hasStall(outcome) && symptomsIn(outcome.verdict).every(({ by }) => by === 'liveness');
+
 /**
  * Whether a run has failed only because a node reads the system's clock, which hardly advances in
  * an ordinary process. The simulated runtime also changes random numbers and the order of threads,
- * so the stall must end there, and return once that runtime's clock is frozen.
+ * so the liveness failure must disappear there, and reappear once that runtime's clock is frozen.
  */
 async function waitsForRealTime({ outcome }: LoopRun, run: RunWith): Promise<boolean> {
-  if (!hasStall(outcome) || symptomsIn(outcome.verdict).some(({ by }) => by !== 'liveness'))
+  if (!onlyStalls(outcome)) return false;
+  // If the simulated runtime cannot run the program, the failure stands. Its worker is not kept,
+  // because most hunts never need it again.
+  const outcomeWith = async (options: LoopOptions) =>
+    (await run(options, { isFresh: true }).catch(() => undefined))?.outcome;
+  const withRunningClock = await outcomeWith({ shim: true });
+  if (
+    !withRunningClock ||
+    withRunningClock.verdict.kind === 'undecided' ||
+    hasStall(withRunningClock)
+  )
     return false;
-  // A program that the runtime cannot run keeps its failure.
-  const outcomeIn = async (options: LoopOptions) =>
-    (await run(options).catch(() => undefined))?.outcome;
-  const running = await outcomeIn({ shim: true });
-  if (!running || running.verdict.kind === 'undecided' || hasStall(running)) return false;
-  const frozen = await outcomeIn({ shim: true, frozenClock: true });
-  return frozen !== undefined && hasStall(frozen);
+  const withFrozenClock = await outcomeWith({ shim: true, frozenClock: true });
+  return withFrozenClock !== undefined && hasStall(withFrozenClock);
 }
 
-/** Compares the runs of one test in one ordinary process and with a process for each start. */
+/**
+ * Repeats a shared run in the isolated host, and returns what that shows about the program.
+ * The repeat of a stall waits for the whole limit, because a global may matter only late in it.
+ */
 async function diagnose(
   shared: LoopRun,
-  isolated: LoopRun,
   run: RunWith,
-): Promise<keyof typeof decisions> {
-  const isSame = ({ outcome }: LoopRun): boolean =>
+): Promise<{ readonly diagnosis: keyof typeof decisions; readonly isolated: LoopRun }> {
+  const isolated = await run({ isolated: true });
+  const matchesIsolated = ({ outcome }: LoopRun): boolean =>
     outcome.traceHash === isolated.outcome.traceHash;
-  if (isSame(shared))
-    return (await waitsForRealTime(shared, run)) ? 'reads-clock' : 'deterministic';
-  if (!isSame(await run({ isolated: true }))) return 'nondeterministic';
-  return hasCrash(shared) && hasCrash(isolated) ? 'crashes' : 'has-globals';
+  if (matchesIsolated(shared)) {
+    const readsClock = await waitsForRealTime(shared, run);
+    return { diagnosis: readsClock ? 'reads-clock' : 'deterministic', isolated };
+  }
+  if (!matchesIsolated(await run({ isolated: true })))
+    return { diagnosis: 'nondeterministic', isolated };
+  return {
+    diagnosis: hasCrash(shared) && hasCrash(isolated) ? 'crashes' : 'has-globals',
+    isolated,
+  };
 }
 
-/** The ordinary runs of a test, which a run in the simulated runtime replaces. */
+/** The runs of a test in ordinary processes, which a run in the simulated runtime replaces. */
 interface Discarded {
   readonly runs: readonly LoopRun[];
   readonly excuse: ExcuseName;
@@ -117,10 +145,10 @@ interface Discarded {
 
 /** Adds an excuse for each failure that only the discarded runs had. */
 function withExcuses(outcome: SimulatedOutcome, discarded: Discarded): SimulatedOutcome {
-  const kept = new Set(symptomsIn(outcome.verdict).map(({ signature }) => signature));
+  const remaining = new Set(symptomsIn(outcome.verdict).map(({ signature }) => signature));
   const claims = discarded.runs
     .flatMap((one) => symptomsIn(one.outcome.verdict))
-    .filter(({ signature }) => !kept.has(signature))
+    .filter(({ signature }) => !remaining.has(signature))
     .map(
       ({ by, name, signature }): Claim => ({
         ...(by === 'checker' || by === 'invariant'
@@ -133,116 +161,121 @@ function withExcuses(outcome: SimulatedOutcome, discarded: Discarded): Simulated
   return { ...outcome, claims: [...outcome.claims, ...claims] };
 }
 
-type RunTest = (spec: TestSpec) => Promise<SimulatedOutcome>;
-
 /** Resolves with the first effect that differs between two runs of the test, if any does. */
 type FindDifference = (spec: TestSpec, options: { isolated: true }) => Promise<string | undefined>;
 
+/** Chooses the host for the tests of one system, and remembers a fallback. */
 class LoopModes {
   #fallback: FallbackHost | undefined;
   #tests = 0;
-  #dueAt = 1;
+  #comparisonDueAt = 1;
   #hasCompared = false;
-  readonly #compared = new Set<string>();
+  readonly #seenSignatures = new Set<string>();
 
   async run(
     given: TestSpec,
     run: RunTest,
     hasShim: () => boolean,
     findDifference: FindDifference,
-    isFollowed: boolean,
   ): Promise<LoopRun> {
     let spec = given;
-    const timed = async (options: LoopOptions) => {
+    const runTimed = async (options: LoopOptions, repeat?: Repeat) => {
       const [test, startMs] = [withOptions(spec, options), performance.now()];
-      const outcome = await run(test);
+      const outcome = await run(test, repeat);
       // Further runs must repeat this episode, and not search for another.
-      spec = outcome.shortened ?? spec;
+      if (repeat === undefined) spec = outcome.shortened ?? spec;
       return { spec: test, outcome, ms: performance.now() - startMs };
     };
     this.#tests += 1;
     let difference: string | undefined;
     let discarded: Discarded | undefined;
     if (this.#fallback === undefined) {
-      const plain = await this.#plain(timed, isFollowed);
-      if (plain && 'outcome' in plain) return plain;
-      discarded = plain;
+      const ordinary = await this.#runSharedOrCompare(runTimed);
+      if (ordinary && 'outcome' in ordinary) return ordinary;
+      discarded = ordinary;
       if (this.#fallback === 'shim') difference = await findDifference(spec, { isolated: true });
     }
     const untimed = { ...untimedFallback, ...(difference && { difference }) };
     const fallback = this.#fallback ?? 'shim';
     const isolated = fallback === 'isolated' || spec.seed % isolatedOneIn === 0;
-    const { ms, ...ran } = await timed({
+    const { ms, ...ran } = await runTimed({
       ...(isolated && { isolated }),
       ...(fallback === 'shim' && { shim: true }),
     });
     const done = discarded ? { ...ran, outcome: withExcuses(ran.outcome, discarded) } : ran;
     this.#fallback = fallback;
     if (fallback === 'shim' && !hasShim()) return { ...done, fallbacks: { unrepeatable: untimed } };
-    // The user should know what the remedy would gain.
-    const plain = this.#isDue ? await timed({}).catch(() => undefined) : undefined;
-    if (this.#isDue) this.#postpone();
-    const cost: Fallback = { ...untimed, ms: plain ? ms : 0, plainMs: plain?.ms ?? 0 };
+    // An occasional run in the shared host tells the user how much faster the hunt could be.
+    const shared = this.#isComparisonDue ? await runTimed({}).catch(() => undefined) : undefined;
+    if (this.#isComparisonDue) this.#scheduleNextComparison();
+    const cost: Fallback = { ...untimed, ms: shared ? ms : 0, plainMs: shared?.ms ?? 0 };
     return { ...done, fallbacks: { [fallback]: cost } };
   }
 
-  get #isDue(): boolean {
-    return this.#tests >= this.#dueAt;
+  get #isComparisonDue(): boolean {
+    return this.#tests >= this.#comparisonDueAt;
   }
 
-  #postpone(): void {
-    this.#dueAt = Math.min(sampling.factor * this.#tests, this.#tests + sampling.longest);
+  #scheduleNextComparison(): void {
+    this.#comparisonDueAt = Math.min(sampling.factor * this.#tests, this.#tests + sampling.longest);
   }
 
-  /** Returns the run that counts, unless the test must run again in a fallback. */
-  async #plain(run: RunWith, isFollowed: boolean): Promise<LoopRun | Discarded | undefined> {
+  /**
+   * Runs the test in the shared host, and compares it with an isolated run if that is due. Returns
+   * the run that counts. Any other result means that the test must run again in a fallback host.
+   */
+  async #runSharedOrCompare(run: RunWith): Promise<LoopRun | Discarded | undefined> {
     const shared = await run({}).catch((error: unknown) => {
       // The simulated runtime has its own loader, in which a module may still start.
       if (this.#tests === 1 && codeOf(error) === 'exited-at-start') return undefined;
       throw error;
     });
-    if (shared === undefined || !this.#needsComparison(shared.outcome, isFollowed)) return shared;
+    if (shared === undefined || !this.#needsComparison(shared.outcome)) return shared;
     this.#hasCompared = true;
-    const runs = { shared, isolated: await run({ isolated: true }) };
-    const decision: Decision = decisions[await diagnose(shared, runs.isolated, run)];
+    const { diagnosis, isolated } = await diagnose(shared, run);
+    const runs = { shared, isolated };
+    const decision: Decision = decisions[diagnosis];
     if (decision.counts) return runs[decision.counts];
     this.#fallback = decision.fallback;
-    this.#dueAt = this.#tests;
+    this.#comparisonDueAt = this.#tests;
     return decision.excuse && { runs: Object.values(runs), excuse: decision.excuse };
   }
 
-  #needsComparison(outcome: SimulatedOutcome, isFollowed: boolean): boolean {
-    const { size } = this.#compared;
-    for (const { signature } of symptomsIn(outcome.verdict)) this.#compared.add(signature);
-    if (this.#compared.size > size) return true;
+  #needsComparison(outcome: SimulatedOutcome): boolean {
+    // A failure with a new signature is always compared.
+    const { size } = this.#seenSignatures;
+    for (const { signature } of symptomsIn(outcome.verdict)) this.#seenSignatures.add(signature);
+    if (this.#seenSignatures.size > size) return true;
     const restarts = restartsIn(outcome);
+    // The first test is compared too. Unless it had restarts, a further comparison stays due.
     if (!this.#hasCompared) {
-      // No hunt may pass without this one, but a failure should not wait for it.
-      if (!isFollowed && restarts > 0) this.#postpone();
-      return !isFollowed;
+      if (restarts > 0) this.#scheduleNextComparison();
+      return true;
     }
-    const isOverdue = this.#tests >= this.#dueAt + restartPatience;
-    if (restarts > manyRestarts && this.#tests < this.#dueAt + 3 * restartPatience) return false;
-    if (!this.#isDue || !(isOverdue || (restarts > 0 && restarts <= fewRestarts))) return false;
-    this.#postpone();
+    const isOverdue = this.#tests >= this.#comparisonDueAt + comparisonWaitMax;
+    if (restarts > manyRestarts && this.#tests < this.#comparisonDueAt + 3 * comparisonWaitMax)
+      return false;
+    if (!this.#isComparisonDue || !(isOverdue || (restarts > 0 && restarts <= fewRestarts)))
+      return false;
+    this.#scheduleNextComparison();
     return true;
   }
 }
 
 /**
- * The result has the test as it ran. A host that the user has chosen stays. `hasShim` tells whether
- * the simulated runtime can run the program on this platform. For `isFollowed`, see `Origin`.
+ * Runs a test in the host that the user has chosen, or else in the fastest one that is right for
+ * the program. The result includes the test as it ran. `hasShim` tells whether the simulated
+ * runtime can run the program on this platform.
  */
 export async function runInLoop(
   spec: TestSpec,
   run: RunTest,
   hasShim: () => boolean,
   findDifference: FindDifference,
-  isFollowed = false,
 ): Promise<LoopRun> {
   const { isolated, shim } = spec.sim?.stepLoop ?? {};
   if (isolated !== undefined || shim !== undefined) return { spec, outcome: await run(spec) };
-  const modes = states().get(spec.system) ?? new LoopModes();
-  states().set(spec.system, modes);
-  return modes.run(spec, run, hasShim, findDifference, isFollowed);
+  const modes = modesBySystem().get(spec.system) ?? new LoopModes();
+  modesBySystem().set(spec.system, modes);
+  return modes.run(spec, run, hasShim, findDifference);
 }

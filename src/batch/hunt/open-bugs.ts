@@ -1,4 +1,10 @@
-/** The bugs that a project knows: those of the repros in the folder that its adapter declares. */
+/**
+ * Recognizes the bugs that a project already knows: those of the repros in the folder that its
+ * adapter declares. A hunt that finds such a bug again reports the existing repro, and saves no
+ * second one.
+ *
+ * A repro is a file with a failing test. A bug is open as long as that test still fails.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { BadInput, HarnessFailure, Undecided } from '#packages/core/errors';
@@ -25,7 +31,9 @@ export interface ProjectRepro {
   readonly signature: string;
 }
 
-/** Omits a file that cannot be read, which `replay` reports. */
+/**
+ * Returns the project's repros of this system. It skips unreadable files, which `replay` reports.
+ */
 export function projectRepros(system: string): ProjectRepro[] {
   const declared = adapterOf(system)?.repros;
   if (declared === undefined) return [];
@@ -45,7 +53,10 @@ export function projectRepros(system: string): ProjectRepro[] {
 
 type Runner = Pick<Candidates<Outcome>, 'run' | 'runsPerCandidate' | 'discard'>;
 
-/** Reads and runs repros only once a test has failed, so that a passing hunt pays nothing. */
+/**
+ * The project's repros, which are read and run only once a test has failed, so that a passing hunt
+ * pays nothing.
+ */
 export class OpenBugs {
   readonly #subject: HuntSubject;
   readonly #world: TestSpec['world'];
@@ -59,10 +70,14 @@ export class OpenBugs {
     this.#runner = runner;
   }
 
-  /** The failures of the repros that have the hunt's world and options. Many may be fixed. */
+  /**
+   * The failures of the repros that have the hunt's world and options. Their bugs may have been
+   * fixed, which `isOpen` checks.
+   */
   get candidates(): readonly HuntFailure[] {
     const { system, systemOptions = {} } = this.#subject;
-    // A bug seldom depends on the value that a hunt happened to choose for an option.
+    // Options that the hunt varies need not match, because a bug seldom depends on the chosen
+    // value.
     const varied = variedOptionNames(this.#subject);
     const fits = ({ spec }: Repro): boolean =>
       worldKindOf(spec).name === this.#world &&
@@ -80,7 +95,10 @@ export class OpenBugs {
     return this.#candidates;
   }
 
-  /** Whether its stored test still fails. Otherwise a similar failure needs a repro of its own. */
+  /**
+   * Whether the failure's repro still fails. If it passes, a similar failure needs a repro of its
+   * own.
+   */
   isOpen({ repro: path }: HuntFailure): Promise<boolean> {
     return getOrCreate(this.#stillFails, path, async () => {
       try {

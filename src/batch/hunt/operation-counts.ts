@@ -1,4 +1,7 @@
-/** The outcomes of a test by kind of operation. One test may lack a success, but a hunt may not. */
+/**
+ * Counts the outcomes of a test by kind of operation, so that a hunt can detect an operation that
+ * never succeeds. That may happen by chance in one test, but not in a whole hunt.
+ */
 
 import type { History } from '#packages/core/history/operation';
 import { isUnsupportedCas } from '#packages/core/history/refusal';
@@ -9,7 +12,7 @@ import type { OperationCounts } from '../formats/hunt-coverage.ts';
 
 /**
  * Counts the successes and failures of each operation. Only the first failure after a success at
- * the same node counts, so that an outage adds next to none.
+ * the same node counts, so that an outage adds almost no failures.
  */
 export function operationCounts(spec: TestSpec, history: History): OperationCounts {
   const mayBeRejected = spec.oddValues === true || spec.workloadOptions['valueSize'] !== undefined;

@@ -1,11 +1,18 @@
-/** What a hunt can see of the protocol of an external system: its elections and its invariants. */
+/**
+ * Determines what a hunt can observe of an external system's protocol: its election timeout, its
+ * elections and its invariants. The summary uses that to say what went unchecked, and how to enable
+ * it.
+ *
+ * An election test is one with many leader changes, whose faults are timed by the election timeout.
+ * `offerIn` returns the protocol events that a test's system reports, and those that it lacks.
+ */
 
 import type { Outcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { offerIn } from '../../run/triggers/offer.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { electionTimeoutFor, type HistoryOf } from './election-timeout.ts';
-import { isUsers } from './inference.ts';
+import { isUserSystem } from './inference.ts';
 import type { Run } from './runner.ts';
 import { isElectionLayout } from './situations/situation.ts';
 import type { ProbedSubject } from './subject.ts';
@@ -14,11 +21,17 @@ import type { ProbedSubject } from './subject.ts';
 export const showsElections = (spec: TestSpec): boolean =>
   offerIn(spec)?.names.includes('becomeLeader') === true;
 
-/** By invariant: the line that would declare it. */
-function invariantNeeds(spec: TestSpec, whyUnmapped: string | undefined): Record<string, string> {
+/**
+ * Returns the remedy for each invariant that cannot be checked, which is usually a line to add to
+ * the adapter.
+ */
+function invariantRemedies(
+  spec: TestSpec,
+  whyUnmapped: string | undefined,
+): Record<string, string> {
   const { missing = [] } = offerIn(spec) ?? {};
   // A single node has no protocol.
-  if (spec.nodes === 1 || !isUsers(spec)) return {};
+  if (spec.nodes === 1 || !isUserSystem(spec)) return {};
   return Object.fromEntries([
     ...(whyUnmapped ? [['the rules of Raft or Paxos', whyUnmapped]] : []),
     ...missing.flatMap(({ invariants, line }) =>
@@ -28,8 +41,8 @@ function invariantNeeds(spec: TestSpec, whyUnmapped: string | undefined): Record
 }
 
 /**
- * What is known before the hunt starts, from its first tests. It may run a cluster. Undefined if
- * there is no protocol to see.
+ * Returns what the hunt's first tests show about the protocol, or undefined if nothing of it can be
+ * observed. It may call `run` to measure the election timeout.
  */
 async function protocolOf(
   subject: ProbedSubject,
@@ -39,14 +52,14 @@ async function protocolOf(
   const { inferred, whyUnmapped } = subject;
   const needs: Record<string, string> = Object.assign(
     {},
-    ...tests.map((one) => invariantNeeds(one, whyUnmapped)),
+    ...tests.map((one) => invariantRemedies(one, whyUnmapped)),
   );
-  const known = { needs, ...(inferred && { inferred }) };
+  const observed = { needs, ...(inferred && { inferred }) };
   const test = tests.find(({ focus }) => isElectionLayout(focus));
   const hasEvents = tests.some((one) => offerIn(one)?.declared.length);
   if (test === undefined)
-    return hasEvents || inferred || Object.keys(needs).length > 0 ? known : undefined;
-  return { ...known, electionTimeout: await electionTimeoutFor(subject, test, run) };
+    return hasEvents || inferred || Object.keys(needs).length > 0 ? observed : undefined;
+  return { ...observed, electionTimeout: await electionTimeoutFor(subject, test, run) };
 }
 
 export type ElectionTimeout = ProtocolDepth['electionTimeout'];
@@ -58,8 +71,8 @@ export type DeferredTimeout = () => Promise<ElectionTimeout>;
 export interface Measurement<O extends Outcome = Outcome> {
   readonly deferredTimeout?: DeferredTimeout | undefined;
   /**
-   * Its runs that violated safety. The world removes each, and reports it in place of a seed's
-   * test.
+   * The measurement's runs that violated safety. The world removes them from this list one by one,
+   * and reports each in place of a seed's test.
    */
   readonly failed: Run<O>[];
 }

@@ -1,33 +1,29 @@
 /**
- * Continues a test from its lead, in search of the harm that the violated rule prevents. The
- * explorer continues an episode. A server's test runs again, with another schedule from the lead
- * on.
+ * Continues a test from its lead. A lead is a violation of a protocol rule that does not prove a
+ * bug by itself, so the continuations search for the harm that the rule prevents. The explorer
+ * continues an episode. A server's test runs again, with another schedule from the lead on.
+ *
+ * An episode is a test of stepped nodes that is a list of actions. A `Succession` is a forced
+ * election: a candidate and its voters, while a fault keeps the other nodes out.
  */
 
-import type { ScheduleEntry } from '#nemesis/schedule/schedule';
-import { fraction, independentStream } from '#packages/core/random/random';
 import { explorerFor, named } from '../../run/loop/run-stepped.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
-import { nodesOf } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import {
-  bystandersOf,
-  cutsFor,
-  drawSuccession,
-  type Succession,
-} from '../../system-kind/succession.ts';
-import { electionTimeoutOf } from './generate/space.ts';
+import type { Episode } from '../../system-kind/episode.ts';
 import { newSymptoms } from './known/match.ts';
 import type { Run } from './runner.ts';
+import { continuationOf, type LeadStep } from './server-continuation.ts';
+import { workMsOf } from './work.ts';
 
-/** A continuation of a server costs as much as a test, and that of an episode a fiftieth of one. */
-const continuationsOf = {
-  episode: { full: 240, brief: 12 },
-  server: { full: 12, brief: 1 },
-};
+/** How many continuations the lead of an episode gets, by effort. */
+const continuationCounts = { full: 240, brief: 12 };
 
-/** A forced election of servers, with the requests to its winner, lasts this many timeouts. */
-const timeoutsPerElection = 5;
+/**
+ * The work of the continuations of a server's lead, by effort. It is counted in runs of the lead's
+ * test if that is more, so that a large server gets several too.
+ */
+const serverWork = { full: { ms: 6000, tests: 4 }, brief: { ms: 1, tests: 0 } };
 
 export interface PursuitOptions<Ran> {
   /** The kinds of fault that the hunt may inject. */
@@ -42,72 +38,54 @@ export interface Pursued<Ran> {
   readonly harmful?: Ran;
 }
 
-function electionFault(
-  succession: Succession,
-  nodes: readonly string[],
-  kinds: readonly string[],
-): Pick<ScheduleEntry, 'fault' | 'target'> | undefined {
-  const [cuts, target] = [cutsFor(succession, nodes), bystandersOf(succession, nodes).join()];
-  if (target === '') return undefined;
-  if (kinds.includes('partition'))
-    return { fault: { kind: 'partition', shape: 'graph', cuts }, target: 'all' };
-  const kind = ['kill', 'power-loss', 'pause'].find((one) => kinds.includes(one));
-  return kind === undefined ? undefined : { fault: { kind }, target };
-}
+const hasNewFailure = ({ outcome }: Run): boolean => newSymptoms(outcome.verdict).length > 0;
 
-/**
- * Returns the `number`th continuation of a server's test. It has the same execution up to the lead,
- * at which the faults end and forced elections begin. Undefined if no fault can force one.
- */
-export function continuationOf(
+const leadStepIn = ({ invariants }: SimulatedOutcome): LeadStep | undefined =>
+  invariants?.leads?.[0]?.events?.at(-1);
+
+async function pursueEpisode<Ran extends Run>(
   spec: TestSpec,
-  lead: { readonly node: string; readonly timeNs: number },
-  kinds: readonly string[],
-  number: number,
-): TestSpec | undefined {
-  const random = independentStream(spec.seed, `continuation/${number}`);
-  const [nodes, timeoutMs] = [nodesOf(spec), electionTimeoutOf(spec)];
-  const leadMs = Math.min(Math.max(0, lead.timeNs / 1e6), 1000 * spec.time);
-  // The step may need to reach another node before it can do harm.
-  let at = Math.ceil(leadMs + 0.001 + random.below(2) * fraction(random) ** 2 * timeoutMs);
-  const schedule = spec.schedule
-    .filter((entry) => entry.at < at)
-    .map((entry) => (entry.on ? entry : { ...entry, for: Math.min(entry.for, at - entry.at) }));
-  const earlier = [lead.node];
-  for (let left = 1 + random.below(2); left > 0; left -= 1) {
-    const succession = drawSuccession((bound) => random.below(bound), nodes, earlier);
-    const fault = electionFault(succession, nodes, kinds);
-    if (fault === undefined) return undefined;
-    schedule.push({ at, for: timeoutsPerElection * timeoutMs, ...fault });
-    at += timeoutsPerElection * timeoutMs;
-    earlier.push(succession.candidate);
-  }
-  return { ...spec, schedule, time: at / 1000 };
+  episode: Episode,
+  { effort, run }: PursuitOptions<Ran>,
+): Promise<Pursued<Ran>> {
+  const explorer = await explorerFor(spec);
+  const pursued = await explorer?.pursue(named(spec), episode, continuationCounts[effort]);
+  const { continuations = 0, found } = pursued ?? {};
+  const ran = found && (await run({ ...spec, episode: { ...episode, ...found } }));
+  return { continuations, ...(ran && hasNewFailure(ran) && { harmful: ran }) };
 }
 
-const isHarmful = ({ outcome }: Run): boolean => newSymptoms(outcome.verdict).length > 0;
-
-/** `spec` is the test as it ran, and so has the actions of its episode. */
-export async function pursueLead<Ran extends Run>(
+async function pursueServer<Ran extends Run<SimulatedOutcome>>(
   { spec, outcome }: Run<SimulatedOutcome>,
   { kinds, effort, run }: PursuitOptions<Ran>,
 ): Promise<Pursued<Ran>> {
-  const { episode } = spec;
-  if (episode) {
-    const explorer = await explorerFor(spec);
-    const pursued = await explorer?.pursue(named(spec), episode, continuationsOf.episode[effort]);
-    const { continuations = 0, found } = pursued ?? {};
-    const ran = found && (await run({ ...spec, episode: { ...episode, ...found } }));
-    return { continuations, ...(ran && isHarmful(ran) && { harmful: ran }) };
-  }
-  const lead = outcome.invariants?.leads?.[0]?.events?.at(-1);
-  let continuations = 0;
-  while (lead && continuations < continuationsOf.server[effort]) {
-    const test = continuationOf(spec, lead, kinds, continuations);
+  const { ms, tests } = serverWork[effort];
+  let leftMs = Math.max(ms, tests * workMsOf(spec, outcome));
+  let [base, lead, continuations] = [spec, leadStepIn(outcome), 0];
+  while (lead && leftMs > 0) {
+    const test = continuationOf(base, lead, kinds, continuations);
     if (test === undefined) break;
     const ran = await run(test);
     continuations += 1;
-    if (isHarmful(ran)) return { continuations, harmful: ran };
+    if (hasNewFailure(ran)) return { continuations, harmful: ran };
+    leftMs -= workMsOf(test, ran.outcome);
+    // No fault can follow a lead in the final phase, so one from a continuation's workload
+    // replaces it.
+    const own = leadStepIn(ran.outcome);
+    if (lead.timeNs > 1e9 * base.time && own && own.timeNs <= 1e9 * test.time)
+      [base, lead] = [test, own];
   }
   return { continuations };
 }
+
+/**
+ * Runs continuations of a test until one fails, or the effort is spent. `spec` must be the test as
+ * it ran, which includes the actions of its episode.
+ */
+export const pursueLead = <Ran extends Run<SimulatedOutcome>>(
+  ran: Run<SimulatedOutcome>,
+  options: PursuitOptions<Ran>,
+): Promise<Pursued<Ran>> =>
+  ran.spec.episode
+    ? pursueEpisode(ran.spec, ran.spec.episode, options)
+    : pursueServer(ran, options);

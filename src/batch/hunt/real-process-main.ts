@@ -1,6 +1,6 @@
 /**
- * The process that runs one test of a parallel hunt. It stops its cluster if it is signalled, or
- * its parent is gone.
+ * The entry point of the child process that runs one real test of a parallel hunt. It stops its
+ * cluster if it receives a signal, or if its parent exits.
  */
 
 import { HarnessFailure, Interrupted, Undecided } from '#packages/core/errors';
@@ -31,6 +31,6 @@ for (const event of ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect']) process.on(ev
 
 process.on('message', (message: RealJob | 'abort') => {
   if (message === 'abort') return stop();
-  // A driver may have left handles open.
+  // The exit is explicit, because a client driver may have left handles open.
   void replyTo(message).then((reply) => process.send?.(reply, () => process.exit()));
 });

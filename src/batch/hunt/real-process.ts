@@ -1,6 +1,6 @@
 /**
- * Runs a real test in a process of its own. Clusters that run in parallel cannot share one:
- * checking a history would block the clients and proxies of the others.
+ * Runs a real test in a process of its own. Clusters that run in parallel cannot share a process:
+ * checking one history would block the clients and proxies of the others.
  */
 
 import { fork } from 'node:child_process';
@@ -35,12 +35,12 @@ export async function runRealInProcess(
   const child = fork(fileURLToPath(import.meta.resolve('#src/batch/hunt/real-process-main')), {
     execArgv: [],
     serialization: 'advanced',
-    // Standard output is kept for `--json`.
+    // The child's output goes to standard error, because standard output is reserved for `--json`.
     stdio: ['ignore', 2, 2, 'ipc'],
   });
   const replies: RealReply[] = [];
   child.on('message', (reply: RealReply) => replies.push(reply));
-  // A failure to send shows as the exit of the process.
+  // An error in sending is ignored, because the exit of the process is reported below.
   const send = (message: RealJob | 'abort'): unknown => child.send(message, () => undefined);
   const abort = (): unknown => send('abort');
   send(job);

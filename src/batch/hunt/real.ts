@@ -1,6 +1,8 @@
 /**
- * The world of a hunt on real processes: a cluster for each test, which is checked from its run
- * folder.
+ * Runs the tests of a hunt on real clusters, and saves their failures. Each test starts a new
+ * cluster, and is checked from its run folder, which is kept only if it failed or needs inspection.
+ * A crash point is a disk call or a log line that an earlier test reached, and at which a later one
+ * crashes a node.
  */
 
 import { existsSync, rmSync } from 'node:fs';
@@ -48,15 +50,15 @@ import { isUnexplained, unexplainedKeptMax, withReplay } from './unexplained.ts'
 
 export interface RealSettings {
   /**
-   * Clusters that run at once. Several need a process each, so custom parts must be in files.
+   * How many clusters run at once. Several need a process each, so custom parts must be in files.
    * Default: 1.
    */
   readonly workers: number;
-  /** Runs of a shrunk candidate before it counts as passing. Default: 3. */
+  /** How often a shrinking candidate must pass before it counts as passing. Default: 3. */
   readonly runsPerCandidate: number;
   /** The URL of a running Toxiproxy, or which kind to start. Default: `auto`. */
   readonly toxiproxy: string;
-  /** Default: the network that the system prefers. */
+  /** The kind of network between the nodes. Default: the one that the system prefers. */
   readonly network?: NetworkKind | undefined;
   /** The folder in which the hunt finds the crash points of earlier hunts, and stores its own. */
   readonly corpus?: string | undefined;
@@ -65,12 +67,15 @@ export interface RealSettings {
 type Options = HuntLimits & RealSettings;
 
 /**
- * What the nodes of one cluster and its harness need so as not to disturb the timing of another.
+ * The cores and memory that one cluster and its harness need, so that parallel clusters do not
+ * disturb each other's timing.
  */
 const perCluster = { cores: 4, bytes: 4 * 2 ** 30 };
 
-/** Why the clusters of a hunt would share something; undefined if they are independent. */
-function whyShared(
+/**
+ * Returns the resource that the hunt's clusters would share, or undefined if they are independent.
+ */
+function sharedResourceOf(
   { system, systemOptions = {} }: HuntSubject,
   toxiproxy = '',
 ): string | undefined {
@@ -82,7 +87,7 @@ function whyShared(
 
 /** How many clusters this machine can run at once. */
 export function parallelClusters(subject: HuntSubject, toxiproxy?: string): number {
-  if (whyShared(subject, toxiproxy) !== undefined) return 1;
+  if (sharedResourceOf(subject, toxiproxy) !== undefined) return 1;
   const bytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
   const fitting = Math.min(availableParallelism() / perCluster.cores, bytes / perCluster.bytes);
   return Math.max(1, Math.floor(fitting));
@@ -99,7 +104,8 @@ function saveRun(
   const original = unshrunkRepro(failed);
   const brief =
     narrowedTo(signature, outcome.results) === outcome.results && briefOf(outcome.results);
-  // Shrinking discards all runs but the smallest failing one.
+  // Shrinking deletes every run folder but that of the smallest failing run, which `explain` finds
+  // here.
   const folders = [outcome.folder];
   async function run(candidate: TestSpec, until?: AbortSignal) {
     const ran = await runTest(candidate, until);
@@ -113,7 +119,8 @@ function saveRun(
     async shrink() {
       const budgetMs = Math.min(shrinkBudgetMs, leftMs?.() ?? Infinity);
       const repro = await shrinkFailure(failed, candidates, { budgetMs, signal, onRun });
-      // Unless a run has shown otherwise, the recorded operations are the better repro.
+      // If shrinking tried no candidate, the original with its recorded operations is the better
+      // repro.
       return repro.origin.tried === 0 ? original : repro;
     },
     async explain(repro, command) {
@@ -124,29 +131,33 @@ function saveRun(
 }
 
 /**
- * Throws BadInput for clusters that cannot run in parallel, and for an invalid file of known
- * failures.
+ * Returns the function that runs one real test. Throws BadInput for clusters that cannot run in
+ * parallel, and for an invalid file of known failures.
  */
 function runnerOf(
   subject: HuntSubject,
   { toxiproxy, signal, workers, known, onTrouble }: Options,
   more: Pick<RealOptions, 'store' | 'findsPoints'>,
 ): RunTest<RealOutcome> {
-  const shared = workers > 1 && whyShared(subject, toxiproxy);
+  const shared = workers > 1 && sharedResourceOf(subject, toxiproxy);
   if (shared) {
     throw new BadInput(`--workers ${workers}: the tests would share ${shared}; allowed: 1`);
   }
-  const running = { ...more, toxiproxy, knownFailures: knownFailuresOf([subject.system], known) };
+  const runOptions = {
+    ...more,
+    toxiproxy,
+    knownFailures: knownFailuresOf([subject.system], known),
+  };
   const run = workers > 1 ? runRealInProcess : runReal;
   return retryingStart(
-    (spec, until = signal) => run(spec, { ...running, signal: until }),
+    (spec, until = signal) => run(spec, { ...runOptions, signal: until }),
     onTrouble,
   );
 }
 
 /**
- * Runs a test on a real cluster for a measurement, and adds it to `failed` if it `isUnsafe`. The
- * history is empty if the run was interrupted, or the harness failed.
+ * Runs a test on a real cluster to measure the election timeout, and adds it to `failed` if it
+ * violates safety. The history is empty if the run was interrupted, or the harness failed.
  */
 export async function realHistory(
   planned: TestSpec,
@@ -155,13 +166,13 @@ export async function realHistory(
 ): Promise<History> {
   const { out, network, toxiproxy, signal, known } = options;
   const spec = { ...planned, ...(network && { network }) };
-  const running = {
+  const runOptions = {
     store: join(out, 'runs'),
     toxiproxy,
     signal,
     knownFailures: knownFailuresOf([spec.system], known),
   };
-  const outcome = await runReal(spec, running).catch((error: unknown) => {
+  const outcome = await runReal(spec, runOptions).catch((error: unknown) => {
     if (isHarnessError(error)) return undefined;
     throw error;
   });
@@ -171,7 +182,10 @@ export async function realHistory(
   return outcome.history;
 }
 
-/** A test that the harness cannot finish keeps its run folder, and becomes a result of the hunt. */
+/**
+ * Returns a function that generates and runs the test of a seed. A test that the harness cannot
+ * finish keeps its run folder, and becomes an inconclusive result.
+ */
 function seedTester(
   subject: HuntSubject,
   { network, signal }: Options,
@@ -194,20 +208,23 @@ function seedTester(
       const refusal =
         isStartFailure(error) && !signal?.aborted && refusalOf(seed, spec, subject, error);
       if (refusal) return refusal;
-      // An adapter that has started a cluster is not the likely cause.
-      const isFlaky = hasRun && isStartFailure(error) && error instanceof BadInput;
-      if (!isFlaky && !isHarnessError(error)) throw error;
+      // A failed start is not blamed on the adapter if it has started a cluster before.
+      const isFlakyStart = hasRun && isStartFailure(error) && error instanceof BadInput;
+      if (!isFlakyStart && !isHarnessError(error)) throw error;
       return signal?.aborted ? undefined : unfinished(seed, spec, subject, error);
     }
   };
 }
 
-/** It may point to a discarded run. */
-function dropDeadLink(path: string): void {
+/** Removes a symbolic link if its target, a discarded run, no longer exists. */
+function removeDanglingLink(path: string): void {
   if (!existsSync(path)) rmSync(path, { force: true });
 }
 
-function pointsOf(subject: HuntSubject, options: Options): ReturnType<typeof crashPointSearchOf> {
+function openCrashPointSearch(
+  subject: HuntSubject,
+  options: Options,
+): ReturnType<typeof crashPointSearchOf> {
   const points = crashPointSearchOf(subject, 'real', options);
   if (points !== undefined || options.corpus === undefined) return points;
   throw new BadInput(
@@ -223,22 +240,25 @@ export async function openReal(
 ): Promise<HuntWorld & AsyncDisposable> {
   const { out, signal, workers } = options;
   const store = join(out, 'runs');
-  const points = pointsOf(subject, options);
+  const points = openCrashPointSearch(subject, options);
   const runTest = runnerOf(subject, options, { store, findsPoints: points !== undefined });
   const space = searchSpace(subject, realStrategy);
-  let unexplained = 0;
+  let unexplainedCount = 0;
   let avoided: Avoided = [];
 
-  /** An interrupted run has no verdict, unless it had failed by then. */
+  /**
+   * Runs and checks one test. Resolves with undefined if the run was interrupted before it failed.
+   */
   async function testSpec(planned: TestSpec): Promise<Attempt | undefined> {
-    const earlier = failed.shift();
-    const spec = earlier ? { ...earlier.spec, seed: planned.seed } : planned;
-    const outcome = earlier?.outcome ?? (await runTest(spec));
+    // A run that failed while the election timeout was measured replaces this seed's test.
+    const measurementFailure = failed.shift();
+    const spec = measurementFailure ? { ...measurementFailure.spec, seed: planned.seed } : planned;
+    const outcome = measurementFailure?.outcome ?? (await runTest(spec));
     if (outcome === undefined) return undefined;
-    const isKept = isUnexplained(outcome) && unexplained++ < unexplainedKeptMax;
-    const verdict = isKept ? withReplay(outcome.verdict, outcome.folder) : outcome.verdict;
+    const keepsFolder = isUnexplained(outcome) && unexplainedCount++ < unexplainedKeptMax;
+    const verdict = keepsFolder ? withReplay(outcome.verdict, outcome.folder) : outcome.verdict;
     const logged = await logCoverage({ ...outcome, spec });
-    if (verdict.kind !== 'failed' && !isKept) {
+    if (verdict.kind !== 'failed' && !keepsFolder) {
       discard(outcome);
       if (signal?.aborted === true) return undefined;
     }
@@ -261,7 +281,7 @@ export async function openReal(
     repeats: false,
     space,
     omittedFaults: omittedKinds(subject),
-    seedsPerJob: () => 1,
+    areTestsCheap: false,
     crashPoints: () => points?.coverage() ?? [],
     async attempt([seed = 0]) {
       const tested = await (points?.attempt(seed, (spec) => test(seed, avoided, spec)) ??
@@ -274,23 +294,23 @@ export async function openReal(
     discard: ({ outcome }: Attempt<RealOutcome>) => outcome && discard(outcome),
     async [Symbol.asyncDispose]() {
       await points?.[Symbol.asyncDispose]();
-      dropDeadLink(join(store, 'latest'));
+      removeDanglingLink(join(store, 'latest'));
     },
   };
 }
 
 /**
- * The coverage points in the nodes' traces, the faults that took effect, and the program's own
- * reachability assertions.
+ * Counts the coverage points in the nodes' traces, the faults that took effect, and the program's
+ * own reachability assertions.
  */
 function coverageOf(
   { results }: RealOutcome,
   kinds: readonly string[] = [],
 ): Record<string, number> {
   const reached = Object.fromEntries(kinds.map((kind) => [`fault ${kind}`, 0]));
-  const corners = results.checkers['invariants']?.['corners'];
-  if (typeof corners === 'object' && corners !== null) {
-    for (const [name, count] of Object.entries(corners)) reached[name] = Number(count);
+  const coveragePoints = results.checkers['invariants']?.['corners'];
+  if (typeof coveragePoints === 'object' && coveragePoints !== null) {
+    for (const [name, count] of Object.entries(coveragePoints)) reached[name] = Number(count);
   }
   for (const { kind, outcome } of results.faults) {
     const name = `fault ${kind}`;

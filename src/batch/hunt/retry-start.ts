@@ -1,4 +1,7 @@
-/** Some servers now and then fail to form a cluster, which must not end a hunt of hours. */
+/**
+ * Retries the start of a real cluster. Some servers occasionally fail to form one, which must not
+ * end a hunt of hours.
+ */
 
 import { Undecided } from '#packages/core/errors';
 import { isStartFailure } from '../../run/execute/start-failure.ts';
@@ -6,8 +9,8 @@ import type { Outcome } from '../../run/outcome.ts';
 import type { RunTest } from './runner.ts';
 
 /**
- * Wraps `run` to retry a failed start. Once a test has run, a cluster that does not start gets a
- * second attempt. Before that, the adapter is the likely cause.
+ * Wraps `run` so that a cluster that does not start gets a second attempt. That applies only once a
+ * test has run: before that, the adapter is the likely cause.
  */
 export function retryingStart<O extends Outcome>(
   run: RunTest<O>,

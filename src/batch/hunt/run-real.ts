@@ -29,7 +29,7 @@ export interface RealOptions
   extends Pick<RunOptions, 'store' | 'network' | 'ports' | 'words' | 'summary'> {
   /** URL of a running Toxiproxy, or which kind to start. */
   readonly toxiproxy: string;
-  /** Whether to observe crash points. */
+  /** Whether to collect the disk calls and log lines at which later tests can crash a node. */
   readonly findsPoints?: boolean;
   /** The failures to mark as known in the verdict. */
   readonly knownFailures?: readonly KnownFailure[] | undefined;
@@ -75,7 +75,10 @@ export async function runReal(
   }
 }
 
-/** An uncaught exception stops this test and its cluster, instead of the process. */
+/**
+ * Runs a test so that an uncaught exception stops only the test and its cluster, and not the
+ * process.
+ */
 async function runContained(
   spec: TestSpec,
   options: CheckedRunOptions,
@@ -84,7 +87,8 @@ async function runContained(
   const signal = AbortSignal.any([failed.signal, ...(options.signal ? [options.signal] : [])]);
   let isOver = false;
   const handle = (error: unknown): boolean => {
-    // Nothing would report it any more.
+    // Once the test is over, it can no longer report an error. The error then counts as handled
+    // only if an earlier one has already failed the test.
     if (isOver) return failed.signal.aborted;
     const text = redact(String(Object(error).stack ?? error));
     failed.abort(new HarnessFailure(`uncaught exception: ${text}`, { cause: error }));
@@ -114,7 +118,7 @@ export async function outcomeIn(
   return { verdict, claims, results, history, folder, ...protocol, ...(evidence && { evidence }) };
 }
 
-/** The steps of a crash end with the fatal log line or the exit. */
+/** Returns the time of a crash as evidence: that of its fatal log line or its exit. */
 function crashIn({ failure, evidence }: Results): Evidence | undefined {
   const last = evidence?.steps.findLast(({ kind }) => kind === 'log' || kind === 'process');
   return failure?.by === 'crash' && last !== undefined ? { untilMs: last.timeMs } : undefined;
@@ -125,8 +129,8 @@ export const discard = ({ folder }: Pick<RealOutcome, 'folder'>): void =>
   rmSync(folder, { recursive: true, force: true });
 
 /**
- * Returns how the shrinker runs its candidates on real clusters. Real runs take seconds, so there
- * is one pass and no other seeds.
+ * Returns how the shrinker runs its candidates on real clusters. Real runs take seconds, so it
+ * makes a single pass, and does not retry a candidate with other seeds.
  */
 export const realCandidates = (
   run: RunTest<RealOutcome>,

@@ -12,7 +12,6 @@ import { finishTest, simulateIntoFolder } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { algorithmOf } from '../../systems/index.ts';
 import { budgetClock } from '../budget-clock.ts';
-import { featureCollector } from './builtin/protocol-features.ts';
 import type { SimCluster, SimEvent, Traced } from './builtin/simulator.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
@@ -24,34 +23,35 @@ export interface SimulatedOptions {
   readonly knownFailures?: readonly KnownFailure[] | undefined;
   /** Aborting it ends the run early. */
   readonly signal?: AbortSignal | undefined;
-  /** Whether to compute `traceHash`. Slow. */
+  /** Whether to compute `traceHash`, which slows the run. */
   readonly hash?: boolean;
-  /** Whether to collect the states that the run reaches. */
-  readonly features?: boolean;
-  /** Programs: whether to observe crash points. */
+  /** Whether to collect the disk calls and log lines at which later tests can crash a node. */
   readonly findsPoints?: boolean;
-  /** Native programs: whether to measure line coverage. */
+  /** Whether to measure the line coverage of a native program. */
   readonly coversLines?: boolean | undefined;
   /**
-   * Programs: runs the test again in a fresh process, and rejects with Undecided if the runs
+   * Whether to run a program's test again in a fresh process, and reject with Undecided if the runs
    * differ.
    */
   readonly isVerified?: boolean;
-  /** Programs: whether the run may branch from an earlier one of this thread. */
+  /** Whether a program's run may branch from a checkpoint of an earlier run in this thread. */
   readonly usesCheckpoints?: boolean;
-  /** Programs: as in `ProgramJob`. */
+  /** Whether a program runs in a process that ends with the run. */
+  readonly isFresh?: boolean;
+  /** The next four options apply only to programs. See `ProgramJob`. */
+  readonly trustsStall?: boolean;
   readonly skipsFinalPhase?: boolean;
   readonly endsEarly?: boolean;
   readonly announcesStall?: boolean;
-  /** Built-in algorithms: called with every message, disk operation and process change. */
+  /** Called with every message, disk operation and process change of a built-in algorithm. */
   readonly witness?: (event: SimEvent) => void;
-  /** Built-in algorithms: called with every protocol event. */
+  /** Called with every protocol event of a built-in algorithm. */
   readonly observe?: (event: Traced) => void;
-  /** Built-in algorithms: called with the cluster before it starts. */
+  /** Called with the cluster of a built-in algorithm, before it starts. */
   readonly onCluster?: (cluster: SimCluster) => void;
   /**
-   * Built-in algorithms: from `ms` on, delays, timeouts and losses come from the random stream
-   * numbered `course`.
+   * Makes the run of a built-in algorithm diverge: from `ms` on, delays, timeouts and losses come
+   * from the random stream numbered `course`.
    */
   readonly turn?: { readonly ms: number; readonly course: number };
 }
@@ -59,8 +59,8 @@ export interface SimulatedOptions {
 const checkpoints = perCommand(() => ({ areTrusted: true }));
 
 /**
- * Turns off checkpoints in this thread, with a warning. Call it after a run that two runs from the
- * start have not repeated.
+ * Turns off checkpoints in this thread, with a warning. Call it when a run from a checkpoint
+ * differs from two repetitions that used no checkpoint.
  */
 export function distrustCheckpoints(seed: number): void {
   checkpoints().areTrusted = false;
@@ -84,8 +84,8 @@ export async function runSimulated(
 
 /**
  * Simulates and checks a test, and leaves a program's run in a folder below `store`, so that its
- * report needs no second run. The report of a built-in algorithm does need one, which continues
- * past a violation.
+ * report needs no second run. The report of a built-in algorithm does need a second run, which
+ * continues past a violation.
  */
 export async function runForReport(
   spec: TestSpec,
@@ -105,7 +105,10 @@ export async function runForReport(
   return { outcome: await outcomeOf(spec, options, run), folder };
 }
 
-/** Returns an analyzed run folder of the test. `recording`: the one that `runForReport` left. */
+/**
+ * Returns an analyzed run folder of the test. `recording` is the folder that `runForReport` left;
+ * without it, the test runs again.
+ */
 export async function reportSimulated(
   spec: TestSpec,
   store: string,
@@ -122,22 +125,12 @@ async function outcomeOf(
   ran?: SimulatedRun,
 ): Promise<SimulatedOutcome> {
   budgetClock().onRun?.();
-  const collector = options.features === true ? featureCollector(spec) : undefined;
   const outcome = await runInMemory(spec, {
     finished: ran,
     by: options.by,
     ...(options.signal && { signal: options.signal }),
-    observe: (event) => {
-      collector?.observe(event);
-      options.observe?.(event);
-    },
-    witness:
-      collector === undefined
-        ? options.witness
-        : (event) => {
-            collector.witness(event);
-            options.witness?.(event);
-          },
+    observe: options.observe,
+    witness: options.witness,
     onCluster: (cluster) => {
       options.onCluster?.(cluster);
       const { turn } = options;
@@ -148,27 +141,29 @@ async function outcomeOf(
         return false;
       });
     },
-    features: options.features,
     coversLines: options.coversLines,
     findsPoints: options.findsPoints,
     usesCheckpoints: options.usesCheckpoints && checkpoints().areTrusted,
     endsEarly: options.endsEarly,
     announcesStall: options.announcesStall,
+    isFresh: options.isFresh,
+    trustsStall: options.trustsStall,
     skipsFinalPhase: options.skipsFinalPhase,
     hash: options.hash === true,
     isVerified: options.isVerified === true,
-    // Even if liveness is not checked, so that the run stays the same.
+    // A quorum is chosen for the final phase even if liveness is not checked, so that the run stays
+    // the same.
     core: 'some',
   });
-  const { verdict, coverage, build, version, features = collector?.features } = outcome;
+  const { verdict, coverage, build, version } = outcome;
   const finished = { ...finishedRun(spec, outcome), version: build?.version ?? version };
-  // An outcome may be cloned for another thread, and kept there until the hunt ends.
+  // Bulky fields are dropped, because an outcome may be cloned for another thread, and kept there
+  // until the hunt ends.
   const { logs: _logs, logTimesMs: _times, events: _events, captured: _bytes, ...kept } = outcome;
   return {
     ...kept,
     verdict: await withKnown(verdict, finished, options.knownFailures),
     coverage: { ...coverage, ...(await logCoverage(finished)) },
-    ...(features && { features }),
   };
 }
 
@@ -195,9 +190,9 @@ export function inconclusive(error: unknown): SimulatedOutcome {
 }
 
 /**
- * Runs the test of a repro: with every check and a trace hash, and verified to repeat. The hash of
- * an `earlier` run, which failed, saves one of the two runs. If that was another execution, only a
- * failure from the start counts.
+ * Runs the test of a repro with every check and a trace hash, and verifies that it is
+ * deterministic. `earlier` is the hash of a run that failed, and saves one of the two runs. If the
+ * new run has another hash, it counts only if it also fails, and checkpoints are turned off.
  */
 export async function recordSimulated(spec: TestSpec, earlier?: string): Promise<SimulatedOutcome> {
   if (earlier !== undefined) noteExecution(spec, earlier);
@@ -209,9 +204,9 @@ export async function recordSimulated(spec: TestSpec, earlier?: string): Promise
   return outcome;
 }
 
-/** In the order in which they decide a verdict. */
+/** The detectors, in the order in which they decide a verdict. */
 const detectors: readonly FoundBy[] = ['invariant', 'crash', 'checker', 'liveness'];
 
-/** The detectors that can tell whether a run shows a failure that `by` found. */
+/** Returns the detectors that are needed to tell whether a run shows a failure that `by` found. */
 export const checksUpTo = (by: FoundBy): readonly FoundBy[] =>
   detectors.slice(0, detectors.indexOf(by) + 1);

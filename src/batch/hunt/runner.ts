@@ -1,4 +1,4 @@
-/** Running a candidate test, in either world. Shrinking and replay are written over this. */
+/** The types of a run that both worlds share, so that shrinking and replay work in either. */
 
 import type { Outcome, SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -9,8 +9,13 @@ export interface Run<O extends Outcome = Outcome> {
   readonly outcome: O;
 }
 
-/** If the test has an episode, gives it the actions that the run has executed. */
+/**
+ * In a test of stepped nodes, an adversary chooses the actions of an episode while it runs. Returns
+ * the run with those actions written into the test, so that it repeats without a search. A run
+ * without an episode is unchanged.
+ */
 export function asPlayed<O extends Outcome>({ spec, outcome }: Run<O>): Run<O> {
+  // `shortened` is the test as it ran, which ends where its episode did.
   const { shortened } = outcome as Partial<SimulatedOutcome>;
   if (spec.episode === undefined || shortened === undefined) return { spec, outcome };
   const { episode, time, schedule, operations } = shortened;

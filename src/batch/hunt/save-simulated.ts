@@ -1,9 +1,14 @@
-/** Verifies, shrinks and explains a failure of a simulated hunt, in the hunt's worker threads. */
+/**
+ * Verifies, shrinks and explains a failure of a simulated hunt, in the hunt's worker threads.
+ *
+ * Shrinking tries smaller tests (candidates) until the smallest that still fails is left.
+ * Calibration then measures how often similar tests fail, so that a replay knows how many must pass
+ * after a fix.
+ */
 
 import { join } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
-import { Stopwatch } from '../run-batch.ts';
 import { ignoreInterruption, type Workers } from '../worker/workers.ts';
 import type { Attempt } from './attempt.ts';
 import { type KnownFailure, newSymptoms, showing } from './known/match.ts';
@@ -16,33 +21,43 @@ import {
   saveFailure,
 } from './repro/save-failure.ts';
 import type { HuntLimits } from './run-hunt.ts';
-import { inconclusive } from './run-simulated.ts';
+import { inconclusive, type SimulatedOptions } from './run-simulated.ts';
 import type { Run } from './runner.ts';
 import { calibrateBriefly } from './shrink/calibrate-briefly.ts';
 import { pooledCandidates } from './shrink/pooled.ts';
-import { shrinkFailure } from './shrink/shrink-failure.ts';
+import { type ShrinkLimits, shrinkFailure } from './shrink/shrink-failure.ts';
 import { shownMsOf, withOrigin } from './shrink/shrink-simulated.ts';
-import { shrinkStall } from './shrink/shrink-stall.ts';
+import { type StallRuns, shrinkStall } from './shrink/shrink-stall.ts';
 import { withoutFaults } from './without-faults.ts';
+import { type Budget, budgetOf, charged, workMsOf } from './work.ts';
 
 type Limits = HuntLimits & { readonly knownFailures: readonly KnownFailure[] };
 
-/** A hunt reports soon, and leaves the rest to `dissent shrink`. */
+/**
+ * Shrinking stops after this many runs that find no smaller test, once few faults remain. A hunt
+ * should report soon, and leaves the rest to `dissent shrink`.
+ */
 const patience = 30;
 
-/** Of the budget. A long episode could use all of it, and leave none for its calibration. */
+/**
+ * The fraction of the time budget that shrinking an episode may use. A long episode could use all
+ * of it, and leave none for calibration.
+ */
 const episodeShrinkingShare = 2 / 3;
+
+/** A useful calibration has two failing variations, and a control without faults. */
+const calibrationRunsMin = 3;
 
 class SimulatedFailure implements FailureSource {
   readonly original: Repro;
   readonly #workers: Workers;
   readonly #options: Limits & SaveRequest & { readonly startsAnew: boolean };
-  /** The test as it was found, if runs are costly. */
-  readonly #found: Run<SimulatedOutcome> | undefined;
-  #faultless: Run<SimulatedOutcome> | undefined;
+  /** The run in which the failure was found. It is kept only if runs are costly. */
+  readonly #failedRun: Run<SimulatedOutcome> | undefined;
+  #faultlessRun: Run<SimulatedOutcome> | undefined;
   #repro: Repro;
   #isVerified = false;
-  #explained: { readonly command: string; readonly page: FailurePage | undefined } | undefined;
+  #cachedPage: { readonly command: string; readonly page: FailurePage | undefined } | undefined;
 
   constructor(
     { verdict, unshrunk, outcome }: Attempt<SimulatedOutcome>,
@@ -59,7 +74,7 @@ class SimulatedFailure implements FailureSource {
       failure: { by, name, explanation, ...(brief && { brief }), signature },
     };
     this.#repro = this.original;
-    this.#found = shown && { spec: unshrunk.spec, outcome: shown };
+    this.#failedRun = shown && { spec: unshrunk.spec, outcome: shown };
     this.#workers = workers;
     this.#options = options;
   }
@@ -69,67 +84,103 @@ class SimulatedFailure implements FailureSource {
     return Math.min(shrinkBudgetMs, leftMs?.() ?? Infinity);
   }
 
-  /** Undefined unless it fails in the same way. */
+  /** Whether the system is a built-in algorithm, whose runs are so cheap that none is kept. */
+  get #isBuiltIn(): boolean {
+    return this.#failedRun === undefined;
+  }
+
+  /** Reruns the test without faults. Resolves with undefined unless it fails in the same way. */
   runWithoutFaults(): Promise<Run<SimulatedOutcome> | undefined> {
     const { knownFailures } = this.#options;
     return withoutFaults(
       this.original,
-      this.#found ? shownMsOf(this.#found.outcome, this.original.failure.by) : Infinity,
+      this.#failedRun ? shownMsOf(this.#failedRun.outcome, this.original.failure.by) : Infinity,
       (spec, options) => this.#workers.call('runCandidate', spec, { ...options, knownFailures }),
     ).catch((error: unknown) =>
       error instanceof HarnessFailure ? undefined : ignoreInterruption(error),
     );
   }
 
+  /** Replaces the repro by its test without faults, if that fails in the same way. */
   async withoutFaults() {
     const { origin } = this.original;
-    // Where runs are cheap, shrinking tells as soon.
-    if (!this.#found && this.#budgetMs > 0) return undefined;
-    this.#faultless = await this.runWithoutFaults();
-    if (this.#faultless === undefined) return undefined;
-    this.#repro = this.#completed(reproOf(this.#faultless, { ...origin, tried: 1 }));
-    const signatures = newSymptoms(this.#faultless.outcome.verdict).map((one) => one.signature);
+    // Where runs are cheap, shrinking finds out just as quickly whether the faults are needed.
+    if (this.#isBuiltIn && this.#budgetMs > 0) return undefined;
+    this.#faultlessRun = await this.runWithoutFaults();
+    if (this.#faultlessRun === undefined) return undefined;
+    this.#repro = this.#withOriginalOrigin(reproOf(this.#faultlessRun, { ...origin, tried: 1 }));
+    const signatures = newSymptoms(this.#faultlessRun.outcome.verdict).map((one) => one.signature);
     return { repro: this.#repro, signatures };
   }
 
-  /** Without shrinking, the run for the report verifies the failure. */
+  /**
+   * Verifies the failure if there is no time to shrink it, using the run that makes its report.
+   * Otherwise shrinking verifies it.
+   */
   async verify(command: string): Promise<void> {
     if (this.#budgetMs > 0) return;
     this.#isVerified = true;
     const { page, traceHash } = (await this.#page(this.#repro, command)) ?? {};
     // The report of a built-in algorithm continues past the violation, and so has another hash.
-    const isSame = this.#found === undefined || traceHash === this.#repro.traceHash;
-    if (isSame && page?.headline !== undefined) this.#explained = { command, page };
+    const isSame = this.#isBuiltIn || traceHash === this.#repro.traceHash;
+    if (isSame && page?.headline !== undefined) this.#cachedPage = { command, page };
     else this.#repro = (await this.#shrinkInWorker()) ?? this.#repro;
   }
 
   async shrink(onSmaller: (repro: Repro) => void): Promise<Repro | undefined> {
     if (this.#isVerified) return this.#repro;
-    const { knownFailures, onRun } = this.#options;
-    const [watch, budgetMs] = [new Stopwatch(), this.#budgetMs];
-    const shrunk = await this.#shrunk(onSmaller);
+    const { knownFailures, onRun, workMs } = this.#options;
+    const { budgetMs, clock } = budgetOf(this.#budgetMs, workMs);
+    const startedMs = clock.nowMs();
+    const shrunk = await this.#shrinkAndVerify({ budgetMs, clock }, onSmaller);
     if (shrunk === undefined) return undefined;
     onSmaller(shrunk);
     let runs = shrunk.origin.tried;
+    const shrinkingMs = clock.nowMs() - startedMs;
+    // Only a budget of work can be compared with the work of a run.
+    if (workMs !== undefined && this.#isCostlyStall(budgetMs - shrinkingMs)) return shrunk;
     return calibrateBriefly(shrunk, this.#workers, {
-      shrinkingMs: 1000 * watch.seconds,
-      leftMs: budgetMs - 1000 * watch.seconds,
+      clock,
+      shrinkingMs,
+      leftMs: budgetMs - shrinkingMs,
       knownFailures,
       onRun: () => onRun(++runs),
     });
   }
 
-  /** Recording the smallest test verifies the failure. */
-  async #shrunk(onSmaller: (repro: Repro) => void): Promise<Repro | undefined> {
+  /**
+   * Whether the failure is a stall that this much work cannot calibrate, because each failing
+   * variation waits out its limit.
+   */
+  #isCostlyStall(leftMs: number): boolean {
+    const failed = this.#failedRun;
+    if (failed === undefined || this.original.failure.by !== 'liveness') return false;
+    return calibrationRunsMin * workMsOf(failed.spec, failed.outcome) > leftMs;
+  }
+
+  /** Shrinks the failure. Recording the smallest test as a repro also verifies it. */
+  async #shrinkAndVerify(
+    { budgetMs, clock }: Budget,
+    onSmaller: (repro: Repro) => void,
+  ): Promise<Repro | undefined> {
     const { knownFailures, onRun } = this.#options;
     const { failure, origin } = this.original;
-    // A run of a built-in algorithm takes hardly longer than passing it to another thread.
-    if (this.#found === undefined) return this.#shrinkInWorker();
-    const failed = this.#faultless ?? this.#found;
-    const candidates = pooledCandidates(failed, failure.by, this.#workers, knownFailures);
-    const shrink = failure.by === 'liveness' ? shrinkStall : shrinkFailure;
-    return shrink(failed, candidates, {
-      budgetMs: (failed.spec.episode ? episodeShrinkingShare : 1) * this.#budgetMs,
+    // A built-in algorithm is shrunk in one worker, because a run takes hardly longer than passing
+    // it to another thread.
+    if (this.#failedRun === undefined) return this.#shrinkInWorker();
+    const failed = this.#faultlessRun ?? this.#failedRun;
+    const candidatesWith = (options: SimulatedOptions) =>
+      pooledCandidates(failed, failure.by, this.#workers, { knownFailures, ...options }, clock);
+    const trusting = candidatesWith({ trustsStall: true });
+    // The result of shrinking a stall waits out its limit once. The run for its report verifies it.
+    const stallRuns: StallRuns = {
+      run: (...args) => trusting.run(...args),
+      confirm: async (spec) =>
+        charged(clock, spec, await this.#workers.call('runSimulated', spec, { hash: true })),
+    };
+    const limits: ShrinkLimits = {
+      budgetMs: (failed.spec.episode ? episodeShrinkingShare : 1) * budgetMs,
+      clock,
       patience,
       onRun,
       onSmaller: async ({ spec, outcome }) => {
@@ -138,14 +189,21 @@ class SimulatedFailure implements FailureSource {
           ? outcome
           : await this.#workers.call('runCandidate', spec, { by: [] }).catch(inconclusive);
         if (traceHash)
-          onSmaller(this.#completed(reproOf({ spec, outcome: { ...outcome, traceHash } }, origin)));
+          onSmaller(
+            this.#withOriginalOrigin(reproOf({ spec, outcome: { ...outcome, traceHash } }, origin)),
+          );
       },
-    }).then((repro) => this.#completed(repro), ignoreInterruption);
+    };
+    const shrinking =
+      failure.by === 'liveness'
+        ? shrinkStall(failed, candidatesWith({}), stallRuns, limits)
+        : shrinkFailure(failed, candidatesWith({}), limits);
+    return shrinking.then((repro) => this.#withOriginalOrigin(repro), ignoreInterruption);
   }
 
   async explain(repro: Repro, command: string): Promise<FailurePage | undefined> {
     return (
-      command === this.#explained?.command ? this.#explained : await this.#page(repro, command)
+      command === this.#cachedPage?.command ? this.#cachedPage : await this.#page(repro, command)
     )?.page;
   }
 
@@ -156,20 +214,21 @@ class SimulatedFailure implements FailureSource {
   }
 
   #shrinkInWorker(): Promise<Repro | undefined> {
-    const { signature, knownFailures } = this.#options;
+    const { signature, knownFailures, workMs } = this.#options;
     const { spec, origin, traceHash } = this.#repro;
     return this.#workers
       .call('shrinkTest', spec, origin.seed, this.#budgetMs, {
         signature,
         knownFailures,
         traceHash,
+        workMs,
       })
       .then(({ repro }) => repro, ignoreInterruption);
   }
 
-  #completed(repro: Repro): Repro {
+  #withOriginalOrigin(repro: Repro): Repro {
     const origin = { ...this.original.origin, tried: repro.origin.tried };
-    return this.#found ? withOrigin({ ...repro, origin }, this.#found, origin.seed) : repro;
+    return this.#failedRun ? withOrigin({ ...repro, origin }, this.#failedRun, origin.seed) : repro;
   }
 }
 
@@ -185,16 +244,18 @@ export async function failsWithoutFaults(
 }
 
 /**
- * Saves the repro of a failed simulated test in `limits.out`. The failure is verified in a fresh
- * simulation process, unless every run `startsAnew`.
+ * Saves the repro of a failed simulated test in `limits.out`, by default under the name of its
+ * system and seed. The failure is verified in a fresh simulation process, unless `startsAnew` says
+ * that runs in one process are independent anyway.
  */
 export function saveSimulated(
   attempt: Attempt<SimulatedOutcome>,
   request: SaveRequest,
   workers: Workers,
-  limits: Limits,
+  limits: Limits & { readonly stem?: string },
   startsAnew = false,
 ): SavedFailure {
   const source = new SimulatedFailure(attempt, workers, { ...limits, ...request, startsAnew });
-  return saveFailure(join(limits.out, `${source.original.spec.system}-${attempt.seed}`), source);
+  const { stem = `${source.original.spec.system}-${attempt.seed}` } = limits;
+  return saveFailure(join(limits.out, stem), source);
 }

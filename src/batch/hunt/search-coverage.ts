@@ -1,6 +1,10 @@
 /**
- * What a hunt could test, and what one of its tests has tested. The difference is what its summary
- * reports as untested.
+ * Computes what a hunt could test (its search space), and what each of its tests has covered. The
+ * hunt's summary reports the difference as untested.
+ *
+ * A claim records whether a fault, a check or a situation (such as a shutdown) was exercised, or
+ * missed. A sequence is a named series of faults. A lead is a violated protocol rule without
+ * visible harm, and its continuations are further runs that try to cause that harm.
  */
 
 import { asOptional, type Claim, isMissed, sumOfClaims, withSeed } from '#packages/core/claim';
@@ -41,8 +45,8 @@ export interface TestFacts extends Omit<SeedLine, 'seed' | 'verdict' | 'detail'>
 }
 
 /**
- * The cluster sizes, families of fault sequences and switches of built-in algorithms that fit a
- * subject are collected from the tests of this many seeds.
+ * The number of tests that are generated to find out which cluster sizes, families of fault
+ * sequences and system options a hunt can have.
  */
 const sampledSeeds = 60;
 
@@ -51,7 +55,10 @@ const distinct = (values: readonly string[]): string[] => [...new Set(values)];
 const sequencesIn = (schedule: TestSpec['schedule']): string[] =>
   distinct(schedule.flatMap(({ sequence }) => sequence ?? []));
 
-/** The numeric options of a built-in algorithm have too many values to cover. */
+/**
+ * Lists the test's system options as `name=value`. The numeric options of a built-in algorithm are
+ * omitted, because they have too many values to cover.
+ */
 function optionsIn(spec: TestSpec, subject: HuntSubject): string[] {
   if (algorithmOf(spec.system) === undefined) return [...variationsIn(spec, subject)];
   return Object.entries(spec.systemOptions)
@@ -60,7 +67,9 @@ function optionsIn(spec: TestSpec, subject: HuntSubject): string[] {
 }
 
 /**
- * All members of the tests' families that fit, however rare, and those that follow a crash point.
+ * Returns the fault sequences that the hunt can generate, however rarely: those of the sampled
+ * tests, the other members of their families that fit the system, and those that follow a crash
+ * point.
  */
 function possibleSequences(
   subject: HuntSubject,
@@ -74,20 +83,22 @@ function possibleSequences(
     declaredSpace(subject) || tests.some(({ focus }) => focus)
       ? electionSpace(largest, subject, kinds)
       : strategy.faultSpace(subject, largest);
-  const used = (Object.keys(families) as Family[]).filter((family) =>
+  const usedFamilies = (Object.keys(families) as Family[]).filter((family) =>
     family === 'crash-point'
       ? hasCrashPoints(subject, kinds)
       : sampled.some((name) => name in families[family]),
   );
-  const members = used.flatMap(familyOf).filter((name) => fits(name, space));
+  const members = usedFamilies.flatMap(familyOf).filter((name) => fits(name, space));
   return distinct([...sampled, ...members]).sort();
 }
 
 /** Returns what the hunt's tests can have, partly from a sample of generated tests. */
 export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpace {
   const tests = upTo(sampledSeeds).map((seed) => strategy.generate(subject, seed));
-  const chosen = tests.map((spec) => optionsIn(spec, subject));
-  const varied = distinct(chosen.flat()).filter((one) => chosen.some((all) => !all.includes(one)));
+  const optionsByTest = tests.map((spec) => optionsIn(spec, subject));
+  const varied = distinct(optionsByTest.flat()).filter((one) =>
+    optionsByTest.some((all) => !all.includes(one)),
+  );
   const faults = subject.nemesis ?? strategy.defaultKinds(subject);
   const impossible = impossibleChecks(subject, strategy);
   return {
@@ -101,7 +112,8 @@ export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpa
 }
 
 /**
- * A fault that the hunt chose by itself may be impossible in this system, and always be skipped.
+ * Whether a claim is about a fault that the user did not request. Such a claim is optional, because
+ * the fault may be impossible in this system, and always be skipped.
  */
 const isUnrequested = ({ kind, mayBeChance }: Claim, { nemesis }: HuntSubject): boolean =>
   kind === 'fault' && mayBeChance === true && nemesis === undefined;
@@ -139,7 +151,7 @@ export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts
   };
 }
 
-/** Gives every value this count. */
+/** Returns counts in which every value of the search space has this count. */
 export const eachCounted = (space: SearchSpace, count: number): HuntCounts['tested'] =>
   Object.fromEntries(
     Object.entries(space).map(([dimension, values]) => [
@@ -149,7 +161,8 @@ export const eachCounted = (space: SearchSpace, count: number): HuntCounts['test
   );
 
 function verdictIn({ verdict }: Attempt): Pick<SeedLine, 'verdict' | 'detail'> {
-  // A lead's first and last lines have its step, and what confirms or dismisses it.
+  // The first line of a lead's explanation names the step, and the last says what would confirm or
+  // dismiss it.
   const lines = leadsIn(verdict)[0]?.explanation.split('\n');
   if (lines) return { verdict: 'undecided', detail: `${lines[0]} ${lines.at(-1)}` };
   if (verdict.kind === 'undecided') return { verdict: verdict.kind, detail: verdict.reason };
@@ -162,13 +175,16 @@ function verdictIn({ verdict }: Attempt): Pick<SeedLine, 'verdict' | 'detail'> {
     : { verdict: 'undecided', detail: verdict.doubt };
 }
 
-/** 1 for each claim of this kind that a test observed, and 0 for its others. */
-const testedIn = (claims: readonly Claim[], kind: Claim['kind']): Record<string, number> =>
+/** Maps each claim of this kind to 1 if the test observed it, and to 0 if it was missed. */
+const observedClaims = (claims: readonly Claim[], kind: Claim['kind']): Record<string, number> =>
   Object.fromEntries(
     claims.filter((one) => one.kind === kind).map((one) => [one.name, Number(!isMissed(one))]),
   );
 
-/** Only the first lead of a test is pursued. */
+/**
+ * Returns the summary's rows for the test's leads. Only the first lead is pursued, so it gets all
+ * continuations.
+ */
 const leadRows = ({ verdict, seed, continuations = 0 }: Attempt): Leads =>
   leadsIn(verdict).map(({ signature, explanation }, i) => ({
     signature,
@@ -178,16 +194,19 @@ const leadRows = ({ verdict, seed, continuations = 0 }: Attempt): Leads =>
     explanation,
   }));
 
-/** The counts of one seed, without its repro. A test that shows nothing covers nothing. */
+/**
+ * Returns what one test adds to the hunt's counts, apart from a saved failure. An inconclusive test
+ * adds no coverage of workloads, sizes, options or sequences.
+ */
 export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
   const { seed, virtualSeconds, coverage, electionTimeout, inferred, replay } = attempt;
   const { claims, isCutShort = false, outcomes, ...facts } = attempt.facts;
   const options = facts.options.filter((one) => space['options']?.includes(one));
-  const line = { seed, ...verdictIn(attempt), ...facts, options };
-  const { verdict, detail: reason = '', faults, workload, nodes, elections } = line;
-  const checked = testedIn(claims, 'liveness');
+  const seedLine = { seed, ...verdictIn(attempt), ...facts, options };
+  const { verdict, detail: reason = '', faults, workload, nodes, elections } = seedLine;
+  const checked = observedClaims(claims, 'liveness');
   const checks = finalChecks.filter((name) => checked[name]);
-  const had = {
+  const covered = {
     workloads: [workload],
     nodes: [String(nodes)],
     ...(checks.length > 0 && { checks }),
@@ -197,9 +216,9 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     ...(electionTimeout && { electionTimeout }),
     ...(inferred && { inferred }),
   };
-  // A hunt in the step loop owes no sequences, so those of its few other tests are no coverage.
-  const sequences = space['sequences']?.length === 0 ? [] : (line.sequences ?? []);
-  const invariants = testedIn(claims, 'invariant');
+  // A hunt whose search space has no sequences, as in the step loop, counts none as covered.
+  const sequences = space['sequences']?.length === 0 ? [] : (seedLine.sequences ?? []);
+  const invariants = observedClaims(claims, 'invariant');
   const isIdle = verdict === 'idle' || isCutShort;
   const leads = leadRows(attempt);
   const isConclusive = !isIdle && verdict !== 'undecided';
@@ -219,14 +238,14 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     coverage,
     claims: claims.map((one) => withSeed(one, seed)),
     tested: {
-      faults: testedIn(claims, 'fault'),
-      ...eachCounted({ ...had, options, sequences }, Number(isConclusive)),
+      faults: observedClaims(claims, 'fault'),
+      ...eachCounted({ ...covered, options, sequences }, Number(isConclusive)),
       ...(Object.keys(invariants).length > 0 && { invariants }),
     },
     ...(Object.keys(protocol).length > 0 && { protocol }),
     ...(outcomes && verdict !== 'known' && { outcomes }),
     signatures: signaturesOf([seed], symptomsIn(attempt.verdict), Object.keys(faults)),
-    seeds: [line],
+    seeds: [seedLine],
     ...(attempt.explored && {
       explored: {
         ...attempt.explored,

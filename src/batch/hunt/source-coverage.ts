@@ -1,4 +1,7 @@
-/** A hunt's side of `--coverage`: what it refuses, and what it stores. */
+/**
+ * Validates `--coverage` for a hunt, and reduces the line coverage that each job stores to what has
+ * changed.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { BadInput } from '#packages/core/errors';
@@ -27,8 +30,8 @@ export function requireLines(source: SourceCoverage | undefined): void {
 }
 
 /**
- * Returns `now` with only the files whose coverage has changed. Every job's result is stored, and
- * most reach nothing new.
+ * Returns `now` with only the files whose coverage has changed. That saves space, because every
+ * job's result is stored, and most jobs reach nothing new.
  */
 export function changesOf(before: SourceCoverage | undefined, now: SourceCoverage): SourceCoverage {
   const known = new Map(before?.files.map((file) => [file.path, file]));

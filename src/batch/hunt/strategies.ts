@@ -1,5 +1,6 @@
 /**
- * Chooses the strategy for a system and a world. A new kind of system is one more strategy here.
+ * Chooses the strategy, which is the test generator, for a system and a world. A new kind of system
+ * adds its strategy here.
  */
 
 import type { TestSpec } from '../../run/spec/spec.ts';

@@ -1,4 +1,7 @@
-/** What a hunt tests: a partial test request. Each seed generates whatever the request omits. */
+/**
+ * Defines the subject of a hunt: the system under test, with a partial test request. Each seed
+ * generates whatever the request omits.
+ */
 
 import { shippedKinds } from '#nemesis/index';
 import { pickFields, withoutUndefined } from '#packages/core/fields';
@@ -44,9 +47,11 @@ export interface HuntSubject extends FixedParts {
   readonly system: string;
   /** The adapter or state machine that defines a custom system. */
   readonly systemFile?: string | undefined;
-  /** Default: random for built-in algorithms, otherwise the system's defaults. */
+  /**
+   * The system's options. Default: random for built-in algorithms, otherwise the system's defaults.
+   */
   readonly systemOptions?: Readonly<Record<string, unknown>> | undefined;
-  /** Default: each seed chooses one that the system supports. */
+  /** The workload of all tests. Default: each seed chooses one that the system supports. */
   readonly workload?: string | undefined;
   /** The workloads to choose from. Default: those that the system declares. */
   readonly workloads?: readonly string[] | undefined;
@@ -57,8 +62,8 @@ export interface HuntSubject extends FixedParts {
   /** The time scale of election tests, in ms. A hunt measures it if the system declares none. */
   readonly electionTimeoutMs?: number | undefined;
   /**
-   * The workloads in which a user's system stores strings, and so gets large values. A hunt finds
-   * them out itself.
+   * The workloads in which a user's system stores strings, and so gets large values. A hunt detects
+   * them.
    */
   readonly stringWorkloads?: readonly string[] | undefined;
   /**
@@ -73,26 +78,32 @@ export interface HuntSubject extends FixedParts {
   readonly nemesis?: readonly string[] | undefined;
 }
 
-/** With the findings of the hunt's probe that callers cannot set. */
+/**
+ * A subject with the results of the hunt's probe (its trial run) in fields that callers cannot set.
+ */
 export interface ProbedSubject extends HuntSubject {
   readonly hasCostlyStart?: boolean;
-  /** What each test gets as its `inferred`. */
+  /** The inferred mapping of protocol messages, which every test gets. */
   readonly inferred?: Inferred | undefined;
   /** Why no mapping could be inferred, and what to do about it. */
   readonly whyUnmapped?: string;
-  /** What the clients of a user's adapter serve without emulation. */
+  /** The operations that the clients of a user's adapter serve without emulation. */
   readonly ownOperations?: readonly string[];
-  /** The system did not return a string, and does not declare that it stores none. */
+  /**
+   * Set if the system did not return a string that was written, although it does not declare that
+   * it stores none.
+   */
   readonly lostString?: true;
 }
 
 /**
- * Whether the system accepts string values in this workload. Unless probed, only shipped ones do.
+ * Whether the system accepts string values in this workload. Without a probe, only shipped systems
+ * are assumed to.
  */
 export const takesStrings = ({ system, stringWorkloads }: HuntSubject, workload: string): boolean =>
   stringWorkloads?.includes(workload) ?? systems.get(system)?.file === undefined;
 
-/** The fixed parts of a subject, without its other fields and without undefined ones. */
+/** Returns the fixed parts of a subject that are defined. */
 export const fixedPartsOf = (subject: FixedParts): FixedParts => pickFields(subject, fixedFields);
 
 /**
@@ -110,8 +121,8 @@ export async function loadCustomParts(
 }
 
 /**
- * Whether a fault kind can reach the nodes of a system, whose adapter does not exclude it. Custom
- * kinds always can.
+ * Whether a fault kind can reach the system's nodes, and its adapter does not exclude it. That is
+ * always true for custom kinds.
  */
 export function canHave(name: string, kind: string, options: unknown = {}): boolean {
   if (!shippedKinds.includes(kind)) return true;

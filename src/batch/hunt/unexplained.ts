@@ -1,4 +1,7 @@
-/** Keeps the first tests of a hunt in which a server sent a response that made no sense. */
+/**
+ * Selects the tests in which a server sent a response that no rule of the adapter explains. A hunt
+ * keeps the run folders of the first few, so that the user can inspect the response.
+ */
 
 import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
@@ -23,7 +26,10 @@ export const isUnexplained = ({ verdict, history }: Outcome): boolean =>
 export const replayOf = (folder: string): string =>
   `dissent replay ${shellWord(shortPath(folder))}`;
 
-/** Appends the replay command to the reason of an inconclusive verdict. Others stay as they are. */
+/**
+ * Appends the replay command to the reason of an inconclusive verdict. Other verdicts are
+ * unchanged.
+ */
 export const withReplay = (verdict: Verdict, folder: string): Verdict =>
   verdict.kind === 'undecided'
     ? {

@@ -10,7 +10,6 @@ import type { Verdict } from '../../run/analyze/verdict.ts';
 import { type OptionNames, warnOfUnknownOptions } from '../../run/public/ignored-options.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Sighting } from '../../run/triggers/observer.ts';
-import type { Feature } from '../../sim/feature.ts';
 import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 import { runSimulated, type SimulatedOptions } from '../hunt/run-simulated.ts';
 
@@ -18,7 +17,6 @@ export type SimulationCheckOptions = Pick<
   SimulatedOptions,
   | 'by'
   | 'coversLines'
-  | 'features'
   | 'findsPoints'
   | 'hash'
   | 'isVerified'
@@ -33,7 +31,6 @@ export type SimulationCheckOptions = Pick<
 const optionNames: OptionNames<SimulationCheckOptions> = {
   by: true,
   coversLines: true,
-  features: true,
   findsPoints: true,
   hash: true,
   isVerified: true,
@@ -71,8 +68,6 @@ export interface CheckedSimulation extends CheckedRun {
   readonly endNs: number;
   /** How often each coverage point was reached. */
   readonly coverage: Readonly<Record<string, number>>;
-  /** Only with the option `features`. */
-  readonly features?: readonly Feature[];
   /** Only with the option `coversLines`. */
   readonly source?: SourceCoverage;
 }
@@ -91,7 +86,6 @@ const copied = [
   'faults',
   'endNs',
   'coverage',
-  'features',
   'source',
 ] as const;
 

@@ -3,6 +3,7 @@
 import { printError } from '#packages/core/invocation';
 import { verdictLines } from '#reports/hunt/console';
 import { type OptionNames, warnOfUnknownOptions } from '../../run/public/ignored-options.ts';
+import { byBug } from '../bugs/hunt-bugs.ts';
 import type { HuntResult } from '../formats/hunt-result.ts';
 import { type HuntOptions, huntIn, type RealHuntOptions } from '../hunt/hunt.ts';
 
@@ -56,7 +57,7 @@ const common: OptionNames<HuntOptions | RealHuntOptions> = {
   onProgress: true,
 };
 
-const simulated: OptionNames<HuntOptions> = { ...common, guided: true, coverage: true };
+const simulated: OptionNames<HuntOptions> = { ...common, coverage: true };
 
 const real: OptionNames<RealHuntOptions> = {
   ...common,
@@ -71,7 +72,7 @@ const advice = {
 };
 
 function withSummary(result: HuntResult): HuntResult {
-  printError(`hunt of ${result.system}: ${verdictLines(result).join('\n  ')}`);
+  printError(`hunt of ${result.system}: ${verdictLines(byBug(result)).join('\n  ')}`);
   return result;
 }
 

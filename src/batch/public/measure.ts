@@ -1,28 +1,26 @@
-/** The commands that measure, as users get them. A misspelt option would measure something else. */
+/**
+ * The commands that measure, as users get them. A misspelt option would measure something else.
+ * Each is loaded at its first call, so that a program which only runs tests does not load them all.
+ */
 
 import type { CampaignReportData } from '#reports/campaign/types';
 import type { CapacityComparison, VariedComparison } from '#reports/curves/types';
 import type { FailoverResult } from '#reports/failover/types';
+import type { Scorecard } from '#reports/scorecard/types';
 import type { SweepResult } from '#reports/sweep/types';
 import { requestFields } from '../../run/public/build-spec.ts';
 import { type OptionNames, warnOfUnknownOptions } from '../../run/public/ignored-options.ts';
 import { runOptions } from '../../run/public/run-test.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import type { BatchResult, ResumeOptions } from '../batch-folder.ts';
-import { type ChaosInput, chaos as runChaos } from '../chaos/api.ts';
-import {
-  type CapacityInput,
-  compareCapacity as runCapacity,
-} from '../compare/capacity/capacity.ts';
-import { type CompareInput, compare as runCompare } from '../compare/compare.ts';
+import type { ChaosInput } from '../chaos/api.ts';
+import type { CapacityInput } from '../compare/capacity/capacity.ts';
+import type { CompareInput } from '../compare/compare.ts';
 import type { Comparison } from '../compare/comparison.ts';
-import { compareAcross as runAcross, type VariedInput } from '../compare/vary/vary.ts';
-import {
-  type FailoverInput,
-  type FailoverOptions,
-  failover as runFailover,
-} from '../failover/failover.ts';
-import { sweep as runSweep, type SweepInput, type SweepOptions } from '../sweep/sweep.ts';
+import type { VariedInput } from '../compare/vary/vary.ts';
+import type { FailoverInput, FailoverOptions } from '../failover/failover.ts';
+import type { ScorecardRequest } from '../scorecard/plan.ts';
+import type { SweepInput, SweepOptions } from '../sweep/sweep.ts';
 
 const batchOptions: OptionNames<RunOptions & ResumeOptions> = {
   ...runOptions,
@@ -44,6 +42,7 @@ const variedFields: OptionNames<VariedInput> = { ...capacityFields, vary: true, 
 const common: OptionNames<FailoverInput | SweepInput | ChaosInput> = {
   world: true,
   seed: true,
+  rate: true,
   nodeCpu: true,
   regions: true,
   diskProfile: true,
@@ -54,7 +53,6 @@ const failoverFields: OptionNames<FailoverInput> = {
   ...common,
   systems: true,
   nodes: true,
-  rate: true,
   ways: true,
   times: true,
   opTimeoutMs: true,
@@ -66,7 +64,6 @@ const sweepFields: OptionNames<SweepInput> = {
   ...common,
   system: true,
   nodes: true,
-  rate: true,
   fault: true,
   from: true,
   to: true,
@@ -91,7 +88,6 @@ const chaosFields: OptionNames<ChaosInput> = {
   minutes: true,
   shard: true,
   workers: true,
-  guided: true,
   corpus: true,
   known: true,
   keep: true,
@@ -116,7 +112,7 @@ export async function compare(
 ): Promise<BatchResult<Comparison>> {
   warnOfUnknownOptions('compare', input, compareFields, advice);
   warnOfUnknownOptions('compare', options, batchOptions);
-  return runCompare(input, options);
+  return (await import('../compare/compare.ts')).compare(input, options);
 }
 
 /**
@@ -130,7 +126,7 @@ export async function compareCapacity(
 ): Promise<BatchResult<CapacityComparison>> {
   warnOfUnknownOptions('compareCapacity', input, capacityFields, advice);
   warnOfUnknownOptions('compareCapacity', options, batchOptions);
-  return runCapacity(input, options);
+  return (await import('../compare/capacity/capacity.ts')).compareCapacity(input, options);
 }
 
 /**
@@ -144,7 +140,33 @@ export async function compareAcross(
 ): Promise<BatchResult<VariedComparison>> {
   warnOfUnknownOptions('compareAcross', input, variedFields, advice);
   warnOfUnknownOptions('compareAcross', options, batchOptions);
-  return runAcross(input, options);
+  return (await import('../compare/vary/vary.ts')).compareAcross(input, options);
+}
+
+export type ScorecardInput = Pick<ScorecardRequest, 'systems'> &
+  Partial<Omit<ScorecardRequest, 'scenarios'>> & {
+    /** The names or files of scenarios. By default, all the standard ones. */
+    readonly scenarios?: readonly string[];
+  };
+
+/**
+ * Gives each system an outcome in each scenario, and checks it against stored scorecards.
+ *
+ * Throws BadInput for a request that cannot be run, and what `runTest` throws when nothing was
+ * measured before.
+ */
+export async function scorecard(
+  input: ScorecardInput,
+  options: RunOptions & ResumeOptions,
+): Promise<BatchResult<Scorecard>> {
+  const { nemesis: _, schedule: __, ...fields } = compareFields;
+  warnOfUnknownOptions('scorecard', input, { ...fields, scenarios: true, stored: true }, advice);
+  warnOfUnknownOptions('scorecard', options, batchOptions);
+  const { scenariosNamed, standard } = await import('../scorecard/scenarios.ts');
+  const { scorecard: runScorecard } = await import('../scorecard/scorecard.ts');
+  const { systemsGiven } = await import('../system-argument.ts');
+  const scenarios = scenariosNamed(input.scenarios ?? [standard]);
+  return runScorecard({ ...input, systems: await systemsGiven(input.systems), scenarios }, options);
 }
 
 /**
@@ -159,7 +181,7 @@ export async function failover(
 ): Promise<BatchResult<FailoverResult>> {
   warnOfUnknownOptions('failover', input, failoverFields, advice);
   warnOfUnknownOptions('failover', options, failoverOptions);
-  return runFailover(input, options);
+  return (await import('../failover/failover.ts')).failover(input, options);
 }
 
 /**
@@ -174,7 +196,7 @@ export async function sweep(
 ): Promise<BatchResult<SweepResult>> {
   warnOfUnknownOptions('sweep', input, sweepFields, advice);
   warnOfUnknownOptions('sweep', options, sweepOptions);
-  return runSweep(input, options);
+  return (await import('../sweep/sweep.ts')).sweep(input, options);
 }
 
 /**
@@ -186,5 +208,5 @@ export async function chaos(
 ): Promise<BatchResult<CampaignReportData>> {
   warnOfUnknownOptions('chaos', input, chaosFields, advice);
   warnOfUnknownOptions('chaos', options, batchOptions);
-  return runChaos(input, options);
+  return (await import('../chaos/api.ts')).chaos(input, options);
 }

@@ -12,7 +12,7 @@ function isRenamedRepro(path: string): boolean {
   if (!/\.json$/i.test(path) || !existsSync(path)) return false;
   const stats = statSync(path);
   if (!stats.isFile() || stats.size > renamedBytesMax) return false;
-  // Without its zero bytes, UTF-16 matches too.
+  // A repro in UTF-16 matches without its zero bytes, so that the replay refuses it by name.
   return /"kind":\s*"dissent-repro"/.test(readFileSync(path, 'latin1').replaceAll('\0', ''));
 }
 

@@ -8,7 +8,7 @@ import { shortPath } from '#packages/core/short-path';
 import { plural } from '#reports/kit/text';
 import type { ReplayedRepro } from '#reports/replay/types';
 import { exitCodeOf, type Verdict } from '../../run/analyze/verdict.ts';
-import { hasOwnVariables } from '../../run/spec/migrate.ts';
+import { hasOwnVariables } from '../../run/spec/spec.ts';
 import { algorithmOf } from '../../systems/index.ts';
 import { budgetClock } from '../budget-clock.ts';
 import type { HuntFailure, HuntResult } from '../formats/hunt-result.ts';
@@ -50,7 +50,7 @@ export interface SearchOptions {
 const testCounts = { cheap: 16, server: 10 };
 
 /** `dissent shrink` can continue from there. */
-const shrinkBudgetMs = 10_000;
+export const shrinkBudgetMs = 10_000;
 
 /** Whether the repro passes only because the program has changed, so that a search must follow. */
 export const needsSearch = (runs: ReproRuns): boolean =>

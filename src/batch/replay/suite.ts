@@ -29,6 +29,7 @@ import {
   otherFailureRows,
   searchAfter,
 } from './fresh-search.ts';
+import { saveOtherFailures } from './other-failure.ts';
 import { concludeFromError, ReproRuns } from './repro-runs.ts';
 import { realRunner, simulatedRunner } from './runners.ts';
 import { share } from './share.ts';
@@ -43,7 +44,7 @@ export interface SuiteOptions
   /** In seconds. Tests that are still running then are abandoned. */
   readonly timeBudget?: number;
   readonly known?: readonly string[];
-  /** Whether fresh searches follow the variations. Default: true. */
+  /** Whether fresh searches follow the variations, and other failures get repros. Default: true. */
   readonly searches?: boolean;
   /** Called with each failure that such a search finds. */
   readonly onFound?: (failure: HuntFailure) => void;
@@ -103,12 +104,18 @@ interface SuiteRun extends Required<Pick<RealOptions, 'knownFailures' | 'signal'
   readonly endMs: number;
 }
 
-/** Runs the repros, and returns the fresh searches that followed their variations. */
+interface FollowUps {
+  /** The fresh searches that followed the variations. */
+  readonly searches: ReadonlyMap<ReproRuns, FreshSearch>;
+  /** For a repro that showed another failure: a sentence on the repro of that one. */
+  readonly saved: ReadonlyMap<ReproRuns, string>;
+}
+
 async function runAndSearch(
   repros: readonly ReproRuns[],
   { searches: wantsSearch = true, workers = availableParallelism(), ...options }: SuiteOptions,
   { folder, budgetMs, ...limits }: SuiteRun,
-): Promise<ReadonlyMap<ReproRuns, FreshSearch>> {
+): Promise<FollowUps> {
   await runAll(repros, {
     ...pickFields(options, ['network', 'ports']),
     ...limits,
@@ -119,16 +126,19 @@ async function runAndSearch(
   });
   pointLatest(join(folder, 'runs'), undefined);
   const searching = { ...limits, workers, variations: options.variations, out: folder };
+  const saved = await saveOtherFailures(wantsSearch ? repros : [], searching);
   const searches = await searchAfter(wantsSearch ? repros : [], searching);
   for (const { failure } of new Set(searches.values())) if (failure) options.onFound?.(failure);
-  return searches;
+  return { searches, saved };
 }
 
-function rowOf(one: ReproRuns, search: FreshSearch | undefined, folder: string): ReplayedRepro {
+function rowOf(one: ReproRuns, { searches, saved }: FollowUps, folder: string): ReplayedRepro {
   const run = one.runs.get(one.failed ?? 0)?.folder;
+  const conclusion = concludeWith(one, searches.get(one));
   return {
     file: one.file,
-    ...concludeWith(one, search),
+    ...conclusion,
+    detail: [conclusion.detail, saved.get(one)].filter(Boolean).join('; '),
     runs: one.runs.size,
     seconds: Math.round(one.spentMs) / 1000,
     ...(run !== undefined && { run: relative(folder, run) }),
@@ -182,7 +192,7 @@ export async function replaySuite(
     () => options.onProgress?.(runs().length, failed().length),
     progressMs,
   );
-  const searches = await runAndSearch(repros, options, {
+  const followUps = await runAndSearch(repros, options, {
     folder,
     budgetMs,
     endMs: startMs + budgetMs,
@@ -190,10 +200,8 @@ export async function replaySuite(
     signal,
   });
   const rows = [
-    ...loaded.map((one) =>
-      one instanceof ReproRuns ? rowOf(one, searches.get(one), folder) : one,
-    ),
-    ...otherFailureRows(searches),
+    ...loaded.map((one) => (one instanceof ReproRuns ? rowOf(one, followUps, folder) : one)),
+    ...otherFailureRows(followUps.searches),
   ];
   const isInterrupted = options.signal?.aborted === true;
   const exitCode = exitCodeOfSuite(rows, isInterrupted);

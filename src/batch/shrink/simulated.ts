@@ -109,7 +109,9 @@ class ShrinkSteps {
         ? failed.outcome
         : this.#workers.call('recordSimulated', spec, traceHash);
     const candidates = {
-      ...pooledCandidates(failed, failure.by, this.#workers, this.#task.knownFailures),
+      ...pooledCandidates(failed, failure.by, this.#workers, {
+        knownFailures: this.#task.knownFailures,
+      }),
       record,
     };
     const repro = await shrinkFailure(failed, candidates, {

@@ -21,7 +21,7 @@ export interface ShrinkTask extends Omit<RealOptions, 'words'> {
 
 /** The outcome, reported by the repro's failure. Undefined if it does not show that. */
 export function showingRecorded<O extends Outcome>({ failure }: Repro, outcome: O): O | undefined {
-  // Signatures change with line numbers, and old repros have none.
+  // Signatures change with line numbers, and a repro may have none.
   const alike = symptomsIn(outcome.verdict).find((one) =>
     isSameFailure({ kind: 'failed', ...one }, failure),
   );

@@ -3,8 +3,9 @@
  * is a test, a hunt's subject or a repro, whose custom parts the worker loads.
  */
 
+import { enterCommandScope } from '#packages/core/command-scope';
 import type { Inference } from '../../run/messages/infer/infer.ts';
-import { simulatedTrial, traceHashOf } from '../../run/programs/simulate-program.ts';
+import { simulatedTrial } from '../../run/programs/simulate-program.ts';
 import type { TestRequest } from '../../run/spec/build-spec.ts';
 import { loadParts } from '../../run/spec/parts.ts';
 import { registerSystemFile } from '../../run/spec/system-files.ts';
@@ -25,7 +26,6 @@ const inferMapping = async (
 export const jobs = {
   inferMapping,
   simulatedTrial,
-  traceHashOf,
   runAttempts,
   runSimulated,
   runCandidate,
@@ -41,12 +41,19 @@ export type Jobs = typeof jobs;
 export interface Job {
   readonly name: keyof Jobs;
   readonly args: Parameters<Jobs[keyof Jobs]>;
+  /** Numbers the calls of the library that share a thread. Each gets a command scope of its own. */
+  readonly caller?: number;
 }
 
 /** For one job at a time. It builds nothing, because the command has. */
 export function jobRunner(): (job: Job, closed?: AbortSignal) => Promise<unknown> {
   let loaded = '';
-  return async ({ name, args }, closed) => {
+  let served: { readonly caller: number; readonly scope: Disposable } | undefined;
+  return async ({ name, args, caller }, closed) => {
+    if (caller !== undefined && caller !== served?.caller) {
+      served?.scope[Symbol.dispose]();
+      [served, loaded] = [{ caller, scope: enterCommandScope() }, ''];
+    }
     const [first] = args;
     const { systemFile, workloadFile, faultFiles } = 'spec' in first ? first.spec : first;
     const files = { systemFile, workloadFile, faultFiles };

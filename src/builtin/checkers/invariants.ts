@@ -16,6 +16,7 @@ import {
 } from '#checkers/invariants/trace-files';
 import { counted } from '#checkers/observe';
 import { storageEffectOf } from '#nemesis/index';
+import { firingInWords } from '#reports/kit/fault-sentence';
 import { traceKindOf } from '#src/builtin/consensus/algorithm-kind';
 import { algorithms } from '#src/builtin/consensus/algorithms';
 import {
@@ -45,7 +46,7 @@ export const invariants = (): ShippedChecker => ({
       if (traces.some(({ head }) => head?.['persistMs'] !== undefined)) {
         return checkEvents(
           merged(traces),
-          logMonitor(history, test.originNs, storageEffectOf),
+          logMonitor(history, test.originNs, storageEffectOf, firingInWords),
           timeLimitMs,
         );
       }

@@ -6,8 +6,8 @@
  * executed only if its number is above the floor. A client whose number is too low is told the
  * floor, and signs its request again with a higher number.
  *
- * Logs of version 0.1.0 were executed without a floor and must replay to the same checkpoints.
- * Their numbers are all below `firstFloor`, and only a replica that has this rule sends a client
+ * A stored log must replay to the same checkpoints, even if it was executed without a floor. The
+ * numbers of such a log are all below `firstFloor`, since only this rule sends a client
  * above it. The floor therefore takes effect once such a number has been executed.
  */
 

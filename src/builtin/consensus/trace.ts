@@ -8,15 +8,15 @@
  * event that reports that write as durable.
  */
 
+import type { CasPaxosTrace } from 'dissent-study/algorithms/caspaxos/trace';
+import type { DiskPaxosTrace } from 'dissent-study/algorithms/disk-paxos/trace';
+import type { OmniPaxosTrace } from 'dissent-study/algorithms/omni-paxos/trace';
+import type { PbftTrace } from 'dissent-study/algorithms/pbft/trace';
+import type { ViewstampedTrace } from 'dissent-study/algorithms/viewstamped/trace';
 import type { NodeId, RequestId } from './algorithm.ts';
-import type { CasPaxosTrace } from './caspaxos/trace.ts';
-import type { DiskPaxosTrace } from './disk-paxos/trace.ts';
-import type { OmniPaxosTrace } from './omni-paxos/trace.ts';
 import type { PaxosTrace } from './paxos/trace.ts';
-import type { PbftTrace } from './pbft/trace.ts';
 import type { RaftTrace } from './raft/trace.ts';
 import type { DecreeTrace } from './single-decree/trace.ts';
-import type { ViewstampedTrace } from './viewstamped/trace.ts';
 
 /** Emitted by every algorithm. */
 export type CommonTrace =

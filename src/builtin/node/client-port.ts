@@ -71,7 +71,7 @@ export class ClientPort {
         refuse('it sent something that is not a request');
       }
     };
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         decoder.push(chunk, onFrame);
       } catch (error) {

@@ -67,7 +67,7 @@ export class PeerPort {
       else if (this.#replace({ socket, hello })) from = hello.node;
       else socket.destroy();
     };
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         decoder.push(chunk, onFrame);
       } catch (error) {

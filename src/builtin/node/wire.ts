@@ -118,7 +118,7 @@ export class Wire implements Transport {
       this.#connected = true;
       this.#transmit();
     });
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         decoder.push(chunk, (frame) => {
           if (!isResponse(frame)) lost('it sent something that is not a response');

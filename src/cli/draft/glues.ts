@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { parse } from 'smol-toml';
 import { nodeFolder as folder } from '../../adapter/sdk/files.ts';
 import { hasLabService, isVersionedLab, labMain, tinyKvMain, tinyKvParts } from './courses.ts';
+import { libraryName, nodeCrate } from './node-crate.ts';
 import { type ServerDraft, socketGlues } from './sockets.ts';
 import { copies, example } from './starter-files.ts';
 import { fields, lineOf } from './text.ts';
-import { has, type Tree, tableAt, tableIn } from './toolchain.ts';
+import { has, type Tree } from './toolchain.ts';
 
 export const languages = {
   go: { manifests: /^go\./, sources: /\.go$/ },
@@ -100,16 +101,15 @@ function tinyKvDraft(tree: Tree): Draft {
   };
 }
 
-function cargoManifest(tree: Tree, library: string, dependencies: readonly string[] = []): string {
-  const manifest = tableIn(tree, join(library, 'Cargo.toml'), parse);
-  const { name } = tableAt(manifest, 'package');
+const serde = ['serde = { version = "1", features = ["derive"] }', 'serde_json = "1"'];
+
+function cargoManifest(name: string | undefined, library: string, needed: string): string {
   return [
-    `[package]\nname = "${folder}"\nversion = "0.1.0"\nedition = "2021"\n\n[dependencies]`,
-    typeof name === 'string' && ('lib' in manifest || has(tree, join(library, 'src/lib.rs')))
-      ? `${JSON.stringify(name)} = { path = ${JSON.stringify(join('..', library))} }`
-      : '# TODO: add your crate, such as my-raft = { path = ".." }',
-    'serde = { version = "1", features = ["derive"] }\nserde_json = "1"',
-    ...dependencies,
+    `[package]\nname = "${folder}"\nversion = "0.1.0"\nedition = "2024"\n\n[dependencies]`,
+    name === undefined
+      ? '# TODO: add your crate, such as my-raft = { path = ".." }'
+      : `${JSON.stringify(name)} = { path = ${JSON.stringify(join('..', library))} }`,
+    needed,
     '\n[profile.dev]\nopt-level = 1\n\n[workspace]\n',
   ].join('\n');
 }
@@ -117,7 +117,7 @@ function cargoManifest(tree: Tree, library: string, dependencies: readonly strin
 const cargoBuild = `cargo build --manifest-path ${folder}/Cargo.toml --target-dir ${folder}/target`;
 const cargoBinary = `${folder}/target/debug/${folder}`;
 
-export const threadsNode = (): MaelstromDraft => ({
+const threadsNode = (): MaelstromDraft => ({
   build: cargoBuild,
   command: cargoBinary,
   workload: 'lin-kv',
@@ -125,10 +125,21 @@ export const threadsNode = (): MaelstromDraft => ({
   events: example('starters/rust-threads/events.yaml'),
 });
 
-const rustSources = (starter: string, glue: string): Draft['files'] => ({
-  ...copies(glue, 'src/'),
-  'src/main.rs': example(`starters/${starter}/main.rs`),
-});
+function rustFiles(
+  tree: Tree,
+  library: string,
+  [starter, glue]: readonly [string, string],
+  dependencies: readonly string[] = [],
+): Draft['files'] {
+  const [name, needed] = [libraryName(tree, library), [...serde, ...dependencies].join('\n')];
+  if (name === undefined && has(tree, join(library, 'src/main.rs')))
+    return { ...copies(glue, 'src/'), ...nodeCrate(tree, library, starter, parse(needed)) };
+  return {
+    'Cargo.toml': cargoManifest(name, library, needed),
+    ...copies(glue, 'src/'),
+    'src/main.rs': example(`starters/${starter}/main.rs`),
+  };
+}
 
 function pythonProgram(tree: Tree, library: string): string {
   const python = ['.venv/bin/python', 'venv/bin/python'].find((one) => has(tree, one)) ?? 'python3';
@@ -141,7 +152,7 @@ function pythonProgram(tree: Tree, library: string): string {
 }
 
 const stepped = { purpose: 'a stepped node', page: 'stepped-nodes.md', hasTicks: true };
-const asyncPage = 'async-nodes.md';
+const asyncPage = 'stepped-nodes.md#async-nodes';
 
 /** Within a language, the first that fits is chosen. */
 export const glues: readonly Glue[] = [
@@ -181,7 +192,7 @@ export const glues: readonly Glue[] = [
     name: 'go-async',
     language: 'go',
     purpose: 'goroutines and timers',
-    page: 'async-go.md',
+    page: 'sdk-go.md',
     evidence: /^\s*go [\w.]+(?=\()|\btime\.(?:After|AfterFunc|NewTicker|NewTimer|Sleep|Tick)\b/,
     draft: () => goDraft('dissent_async.go', example('starters/go-async/main.go')),
   },
@@ -227,13 +238,15 @@ export const glues: readonly Glue[] = [
     draft: (tree, library) => ({
       build: `RUSTFLAGS="$RUSTFLAGS --cfg tokio_unstable" ${cargoBuild}`,
       program: `command: ${cargoBinary}`,
-      files: {
-        'Cargo.toml': cargoManifest(tree, library, [
+      files: rustFiles(
+        tree,
+        library,
+        ['rust-tokio', 'dissent_tokio.rs'],
+        [
           'libc = "0.2"',
           'tokio = { version = "1", features = ["rt", "sync", "test-util", "time"] }',
-        ]),
-        ...rustSources('rust-tokio', 'dissent_tokio.rs'),
-      },
+        ],
+      ),
     }),
   },
   {
@@ -246,10 +259,12 @@ export const glues: readonly Glue[] = [
       /\bthread::(?:sleep|park\w*)\b|\.recv(?:_timeout|_deadline)?\(|\bCondvar\b|\bselect!|\.join\(\)/,
     draft: (tree, library) => ({
       program: threadsNode(),
-      files: {
-        'Cargo.toml': cargoManifest(tree, library, ['crc32fast = "1"', 'libc = "0.2"']),
-        ...rustSources('rust-threads', 'dissent_threads.rs'),
-      },
+      files: rustFiles(
+        tree,
+        library,
+        ['rust-threads', 'dissent_threads.rs'],
+        ['crc32fast = "1"', 'libc = "0.2"'],
+      ),
     }),
   },
   {
@@ -259,7 +274,7 @@ export const glues: readonly Glue[] = [
     draft: (tree, library) => ({
       build: cargoBuild,
       program: `command: ${cargoBinary}`,
-      files: { 'Cargo.toml': cargoManifest(tree, library), ...rustSources('rust', 'dissent.rs') },
+      files: rustFiles(tree, library, ['rust', 'dissent.rs']),
     }),
   },
   {

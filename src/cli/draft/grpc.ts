@@ -1,61 +1,80 @@
-/** Drafts the requests of a key-value service from `.proto` files, without the optional parser. */
+/** Drafts the requests of a key-value service from the project's `.proto` files. */
 
+import type * as Protobuf from 'protobufjs';
+import { methodsIn, protobuf } from '../../adapter/yaml/proto.ts';
 import { sourceText, type Tree } from './toolchain.ts';
 
 export interface GrpcRequests {
   readonly read: object;
   readonly write: object;
+  /** The other methods that would fit either request. */
+  readonly others: readonly string[];
 }
 
 interface Method {
   readonly name: string;
-  readonly request: string;
-  readonly response: string;
+  /** With its service, as in `KV/Get`. */
+  readonly rpc: string;
+  readonly request: readonly Protobuf.Field[];
+  readonly response: readonly Protobuf.Field[];
 }
 
-function methodsIn(text: string): readonly Method[] {
-  const fieldsOf = (type = ''): string =>
-    new RegExp(`\\bmessage\\s+${type}\\s*\\{([^}]*)`).exec(text)?.[1] ?? '';
-  const declaration =
-    /\brpc\s+(\w+)\s*\(\s*(?:\w+\.)*(\w+)\s*\)\s*returns\s*\(\s*(?:\w+\.)*(\w+)\s*\)/g;
-  return [...text.matchAll(declaration)].map(
-    ({ 1: name = '', 2: request, 3: response, index }) => ({
-      name: `${[...text.slice(0, index).matchAll(/\bservice\s+(\w+)/g)].at(-1)?.[1]}/${name}`,
-      request: fieldsOf(request),
-      response: fieldsOf(response),
-    }),
-  );
+function unaryMethodsIn(tree: Tree): readonly Method[] {
+  const root = new (protobuf().Root)();
+  for (const file of tree.files.filter((one) => one.endsWith('.proto'))) {
+    try {
+      protobuf().parse(sourceText(tree, file), root, { keepCase: true });
+    } catch {
+      // A file may be a copy of another, or invalid. `dissent adapter` reports one that it needs.
+    }
+  }
+  return methodsIn(root as Protobuf.NamespaceBase as Protobuf.Service)
+    .filter(({ requestStream, responseStream }) => !requestStream && !responseStream)
+    .map(({ name, parent, requestType, responseType }) => {
+      const fieldsOf = (type: string): readonly Protobuf.Field[] =>
+        (parent?.lookup(type, [protobuf().Type]) as Protobuf.Type | null)?.fieldsArray ?? [];
+      const rpc = `${parent?.name}/${name}`;
+      return { name, rpc, request: fieldsOf(requestType), response: fieldsOf(responseType) };
+    });
 }
 
-const keyField = /\b(?:string|bytes)\s+(key)\s*=/i;
-const valueField = /\b(?:string|bytes)\s+(val(?:ue)?)\s*=/i;
+const fieldNamed = (name: RegExp, type: RegExp) => (fields: readonly Protobuf.Field[]) =>
+  fields.find((one) => name.test(one.name) && type.test(one.type) && !one.repeated)?.name;
 
-/** Undefined unless there are methods to get and to set the value of a key. */
-export function grpcRequests(tree: Tree, protos: readonly string[]): GrpcRequests | undefined {
-  const text = protos.map((file) => sourceText(tree, file).replace(/\/\/.*/g, '')).join('\n');
-  const methods = methodsIn(text).filter(({ request }) => keyField.test(request));
-  const get = methods.find(
-    (one) => /\/(?:get|read)/i.test(one.name) && valueField.test(one.response),
+const keyIn = fieldNamed(/^key$/i, /^(?:string|bytes)$/);
+const valueIn = fieldNamed(/^val(?:ue)?$/i, /^(?:string|bytes)$/);
+const foundIn = fieldNamed(/^(?:(?:key|value|is)_?)?(?:found|exists?)$/i, /^bool$/);
+
+/** A longer name, such as `GetStale` or `PutIfAbsent`, often promises something else. */
+const plainestFirst = (methods: readonly Method[], verb: RegExp): readonly Method[] =>
+  methods
+    .filter(({ name }) => verb.test(name))
+    .toSorted((a, b) => a.name.replace(verb, '').length - b.name.replace(verb, '').length);
+
+/** Returns undefined unless there are methods to get and to set the value of a key. */
+export function grpcRequests(tree: Tree): GrpcRequests | undefined {
+  const methods = unaryMethodsIn(tree).filter(({ request }) => keyIn(request));
+  const [get, ...gets] = plainestFirst(
+    methods.filter(({ response }) => valueIn(response)),
+    /^(?:get|read)/i,
   );
-  const set = methods.find(
-    (one) => /\/(?:put|set|write)/i.test(one.name) && valueField.test(one.request),
+  const [set, ...sets] = plainestFirst(
+    methods.filter(({ request }) => valueIn(request)),
+    /^(?:put|set|write)/i,
   );
   if (get === undefined || set === undefined) return undefined;
-  const nameOf = (field: RegExp, message: string): string => field.exec(message)?.[1] ?? '';
-  const found = /\bbool\s+(found|exists?)\s*=/i.exec(get.response)?.[1];
+  const found = foundIn(get.response);
   return {
     read: {
-      rpc: get.name,
-      body: { [nameOf(keyField, get.request)]: '{key}' },
-      field: nameOf(valueField, get.response),
+      rpc: get.rpc,
+      body: { [keyIn(get.request) ?? '']: '{key}' },
+      field: valueIn(get.response),
       ...(found && { missing: { field: found, is: false } }),
     },
     write: {
-      rpc: set.name,
-      body: {
-        [nameOf(keyField, set.request)]: '{key}',
-        [nameOf(valueField, set.request)]: '{value}',
-      },
+      rpc: set.rpc,
+      body: { [keyIn(set.request) ?? '']: '{key}', [valueIn(set.request) ?? '']: '{value}' },
     },
+    others: [...gets, ...sets].map(({ rpc }) => rpc),
   };
 }

@@ -161,7 +161,7 @@ function withCheckedServer(project: Project, tree: Tree): Project {
   const sources = new Sources(tree, all);
   const likeliest = all.find((one) => sources.objectionTo(one) === undefined) ?? all[0];
   const candidates = all.toSorted((a, b) => Number(b === likeliest) - Number(a === likeliest));
-  const grpc = grpcRequests(tree, protos);
+  const grpc = protos.length > 0 ? grpcRequests(tree) : undefined;
   const found = findDeployment({ tree, name, candidates, protocol: grpc && 'grpc' });
   const { candidate, nodes = [] } = found.deployment ?? {};
   // One container may run a demo, but several are a cluster, whatever their sources suggest.

@@ -30,7 +30,7 @@ function search(tree: Tree, language: Language, pattern: RegExp): string | undef
 const consensus = /request_?vote|append_?entries|acceptor|ballot|(?:\.|::)candidate\b/i;
 
 const manyDecisions =
-  /slot|\bkeys?\b|instances\b|instance_?(?:id|n)|log_?(?:index|entr)|commit_?index|append_?entries|\bseq\b|multi_?paxos/i;
+  /slot|\bkeys?\b|instances\b|instance_?(?:id|n)|log_?(?:index|entr)|commit_?index|append_?entries|\[seq\]|multi_?paxos/i;
 
 /** Whether it implements Paxos, without a log or keys. */
 export function isSingleDecree(tree: Tree, language: Language): boolean {
@@ -47,7 +47,10 @@ export interface Library {
   readonly lacksClientApi?: boolean;
 }
 
-/** Defined for a project without a program, and for one that implements a consensus algorithm. */
+/**
+ * Returns the library of a project in which no program can serve as a node, or that implements a
+ * consensus algorithm. Names decide only the latter, in which there is a server to test anyway.
+ */
 export function libraryIn(project: Project, tree: Tree): Library | undefined {
   if (isCourse(tree)) return { language: 'go', hasServer: false };
   const language = (Object.keys(languages) as Language[]).find((one) =>
@@ -56,12 +59,13 @@ export function libraryIn(project: Project, tree: Tree): Library | undefined {
   if (language === undefined) return undefined;
   const hasNoProgram = project.server.source === undefined && !project.isUnknown;
   if (hasNoProgram) return { language, hasServer: false };
-  if (search(tree, language, consensus) === undefined) return undefined;
+  const sources = tree.files.filter((file) => languages[language].sources.test(file));
+  const mayServe = project.objection === undefined || hasClientApi(project, tree, sources);
+  if (mayServe && search(tree, language, consensus) === undefined) return undefined;
   // Without a manifest, the programs are not known.
   const runsNode = project.isUnknown
     ? search(tree, language, network) !== undefined
     : project.objection === undefined;
-  const sources = tree.files.filter((file) => languages[language].sources.test(file));
   // With a preset, the algorithm is a dependency, which no glue fits.
   const lacksClientApi =
     runsNode && !project.server.preset && !hasClientApi(project, tree, sources);

@@ -4,13 +4,16 @@ import { basename, dirname, extname } from 'node:path';
 import { getOrCreate } from '#packages/core/maps';
 import { type Candidate, has, sourceText, type Tree } from './toolchain.ts';
 
-/** Why a program is no node's server, as the end of a sentence about it. */
+/**
+ * Why a program is no node's server, as a clause. A search of its source can miss what a dependency
+ * does.
+ */
 export const objections = {
-  tool: 'is a client or a tool, by its name',
-  'no-input': 'reads no argument, variable or configuration',
-  'no-network': 'opens no socket',
-  'whole-cluster': 'runs a whole cluster in one process',
-  'no-clients': 'is an example that serves no clients',
+  tool: 'it is a client or a tool, by its name',
+  'no-input': 'no use of an argument, variable or configuration was found in its source',
+  'no-network': 'no socket was found in its source',
+  'whole-cluster': 'it runs a whole cluster in one process',
+  'no-clients': 'it is an example that serves no clients',
 } as const;
 
 export type Objection = keyof typeof objections;

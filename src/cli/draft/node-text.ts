@@ -1,7 +1,7 @@
 /** The adapters that `init` drafts for stepped and Maelstrom nodes. */
 
 import type { Draft, Glue, MaelstromDraft } from './glues.ts';
-import { fields } from './text.ts';
+import { fields, stageLine } from './text.ts';
 
 const headOf = (page: string, name: string, build?: string): readonly string[] => [
   `# See docs/${page} in Dissent's manual.`,
@@ -31,6 +31,7 @@ export const steppedText = (
     `electionTimeoutMs: ${electionTimeoutMs}     # ${hasTicks ? 'ten ticks' : 'a guess, which `dissent adapter` checks by measuring'}`,
     ...(options ? [`options: ${options}`] : []),
     faultLine,
+    stageLine,
     '',
   ].join('\n');
 
@@ -45,5 +46,6 @@ export const maelstromText = (
     `${events ? '' : '# '}tolerates: minority     # for Raft or Paxos: it must serve while a minority of its nodes is down; without failover: backups or none`,
     "# electionTimeoutMs: 300     # the nodes' shortest election timeout",
     ...(isDurable ? [faultLine] : []),
+    ...(events ? [stageLine] : []),
     events,
   ].join('\n');

@@ -1,7 +1,6 @@
 /** The interpreter of a Python project, and the command that installs its dependencies. */
 
 import { existsSync } from 'node:fs';
-// A default import, because early releases of Node 20 lack matchesGlob.
 import path, { join, relative, resolve } from 'node:path';
 import { upToShared } from '#packages/core/ancestors';
 import { shellWord } from '#packages/core/shell-word';

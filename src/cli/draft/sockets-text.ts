@@ -1,7 +1,7 @@
 /** The adapter of the server around a library that has its own sockets. */
 
 import type { ServerDraft } from './sockets.ts';
-import { fields, lineOf } from './text.ts';
+import { fields, lineOf, stageLine } from './text.ts';
 
 const request = (f: string, ...values: readonly string[]): string =>
   `send: ['${[f, '{clientId}.{requestNumber}', ...['key', ...values].map((one) => `{${one}|url}`)].join('/')}']`;
@@ -10,6 +10,7 @@ const rest = String.raw`
 # electionTimeoutMs: 1000     # the library's shortest election timeout; if omitted, it is measured
 tolerates: minority
 # excludeFaults: [kill]     # if the library stores nothing
+${stageLine}
 values: integers     # this line and the next keep commands short; to test long ones, remove both
 maxValueSize: 24
 

@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { nodeFolder as folder } from '../../adapter/sdk/files.ts';
 import type { Draft, Glue } from './glues.ts';
+import { nodeCrate } from './node-crate.ts';
 import { environmentOf } from './python-environment.ts';
-import { nodeCrate } from './sockets-crate.ts';
 import { copies, example } from './starter-files.ts';
 import { has, type Tree } from './toolchain.ts';
 
@@ -86,7 +86,10 @@ export const socketGlues: readonly Glue[] = [
     draft: (tree, library) => ({
       build: `cargo build --manifest-path ${folder}/Cargo.toml --target-dir ${folder}/target`,
       program: { words: [`${folder}/target/debug/${folder}`] },
-      files: { ...copies('dissent_server.rs', 'src/'), ...nodeCrate(tree, library) },
+      files: {
+        ...copies('dissent_server.rs', 'src/'),
+        ...nodeCrate(tree, library, 'rust-sockets'),
+      },
     }),
   },
   {

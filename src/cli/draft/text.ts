@@ -32,14 +32,14 @@ function otherPrograms({ others, server }: Project): readonly string[] {
 export const inline = (value: unknown): string =>
   stringify(value, { lineWidth: 0, singleQuote: true, collectionStyle: 'flow' }).trimEnd();
 
-/** A comment unless the requests need it, since `proto` needs a driver and all the imports. */
+/** A comment unless the requests need it, since `proto` needs all the imports. */
 function protoLines({ protos = [], grpc }: Project): readonly string[] {
   if (protos.length === 0) return [];
-  const field = `proto: ${plain(JSON.stringify(protos))}     # needs \`npm install protobufjs\``;
+  const field = `proto: ${plain(JSON.stringify(protos))}`;
   return grpc
     ? [field]
     : [
-        `# ${field}; decodes gRPC between nodes, and allows requests such as`,
+        `# ${field}     # decodes gRPC between nodes, and allows requests such as`,
         "#   read: { rpc: Get, body: { key: '{key}' }, field: value, decode: json }",
       ];
 }
@@ -82,20 +82,17 @@ function guessedLines({ server }: Project, given: Choices): readonly string[] {
 }
 
 function deployedLines(deployment: Deployment): readonly string[] {
-  const { file, nodes, omitted, envFiles, addresses, fixedPaths } = deployment;
+  const { file, nodes, omitted, addresses, todos } = deployment;
   const { listen, ...rest } = deployment.fields;
-  const from = [file, ...envFiles].join(' and ');
   const ports = addresses.others.map(({ ports: [port], label }) =>
     label ? `${port} (${label})` : port,
   );
   const notes = [
     nodes.length > 1
-      ? `The services ${nodes.join(', ')} of ${from}, without containers.`
-      : `TODO: the arguments or \`env\` with each node's identity and peers; ${from} starts only one.`,
+      ? `The services ${nodes.join(', ')} of ${file}, without containers.`
+      : `TODO: the arguments or \`env\` with each node's identity and peers; ${file} starts only one.`,
     ...(omitted.length > 0 ? [`Not started: ${omitted.join(', ')}.`] : []),
-    ...fixedPaths.map(
-      (path) => `TODO: the arguments or \`env\` that move its volume ${path} to {dir}.`,
-    ),
+    ...todos.map((todo) => `TODO: ${todo}.`),
   ];
   return [
     ...notes.map((note) => `# ${plain(note)}`),
@@ -107,6 +104,10 @@ function deployedLines(deployment: Deployment): readonly string[] {
       : []),
   ];
 }
+
+/** For the draft of a node whose glue reports its roles. */
+export const stageLine =
+  '# implemented: elections     # for an unfinished Raft; then replication, until it has persistence';
 
 const optionalFields = [
   'join: --join {first.client}     # for the first start of all nodes but n1; appended, or in place of {join}',

@@ -1,12 +1,11 @@
 /** What `init` learns from a project's files. It only reads them, and runs no build tool. */
 
-// A default import, because Node 20 lacks globSync.
 import fs, { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parse } from 'smol-toml';
 import { BadInput, messageOf } from '#packages/core/errors';
 import { plainJsonOf } from '#packages/core/user-files/jsonc';
-import { encodingOf, readUserText } from '#packages/core/user-files/text';
+import { readUserText } from '#packages/core/user-files/text';
 import type { PresetName } from '../../system-kind/events/events.ts';
 
 export interface Tree {
@@ -57,11 +56,9 @@ export const has = ({ root }: Tree, file: string): boolean => existsSync(join(ro
 export const isAuxiliary = (file: string): boolean =>
   /(?:^|[/_.-])(?:tests?|spec|examples?|demos?|bench\w*|docs?|scripts?|tools?)[/_.-]/.test(file);
 
-/** For searching only, so bytes of a legacy encoding do not matter. */
+/** Returns a file's text for searching, in which bytes that are not UTF-8 do not matter. */
 export function sourceText({ root }: Tree, file: string): string {
-  const bytes = readFileSync(join(root, file));
-  const encoding = encodingOf(bytes).replace('UTF-32', 'UTF-8');
-  return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
+  return new TextDecoder().decode(readFileSync(join(root, file))).replace(/\r\n?/g, '\n');
 }
 
 export type Table = Readonly<Record<string, unknown>>;

@@ -54,9 +54,13 @@ export interface Lines {
 /**
  * Applies a state to a proxy and reads it back. Upstream Toxiproxy can deadlock a proxy if a toxic
  * is removed while its held data is not being read (Shopify/toxiproxy#558); the proxy is then
- * replaced.
+ * replaced. Every change of a proxy goes through this function.
  */
-async function reconcile(proxy: LineProxy, name: string, want: LineState): Promise<LineState> {
+export async function reconcile(
+  proxy: LineProxy,
+  name: string,
+  want: LineState,
+): Promise<LineState> {
   try {
     return await change(proxy, name, want);
   } catch (error) {

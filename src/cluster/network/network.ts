@@ -10,7 +10,7 @@ import type { Guardian } from '../guardian.ts';
 import type { Machine } from '../machine.ts';
 import type { ClusterPlan } from '../plan.ts';
 import type { PortRange } from '../ports.ts';
-import type { LineProxy } from './lines.ts';
+import type { LineState } from './line-state.ts';
 import type { Evidence } from './proven-links.ts';
 
 export const networkKinds = ['proxies', 'namespaces'] as const;
@@ -92,10 +92,10 @@ export interface Network
   /** Undefined if it cannot be counted. */
   readonly peerBytes: () => Promise<PeerBytes | undefined>;
   /**
-   * The proxy between clients and this node. Changes to it have to be undone before a fault acts on
-   * it.
+   * Sets the state of the proxy between clients and this node. The proxy has to be open again
+   * before a fault acts on it.
    */
-  readonly clientLine: (node: Node) => LineProxy;
+  readonly setClientLine: (node: Node, state: LineState) => Promise<unknown>;
   /**
    * Switches to partitions by packet filter, which also affect connections that bypass the proxies.
    * To be called before the first fault. Rejects with Unavailable if the hosts cannot filter

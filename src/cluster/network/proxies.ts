@@ -65,10 +65,10 @@ export async function proxyNetwork(
     ...(request.bypassProxies === true && { isRouted: true as const }),
   };
   const layer = await startProxyLayer(request, layout, owner);
-  const { plan, servers, clients, clientLine } = layer;
+  const { plan, servers, clients, setClientLine } = layer;
   const description = [layer.description, ...hosts].join(', ');
   if (request.bypassProxies === true) {
-    return { plan, description, clients, clientLine, ...bypassedLinks(request, plan, owner) };
+    return { plan, description, clients, setClientLine, ...bypassedLinks(request, plan, owner) };
   }
   const proxies = layer.lines(plan.linkProxies);
   const lines = request.answersPeers
@@ -97,7 +97,7 @@ export async function proxyNetwork(
     links,
     limitsEachConnection: !layer.isEmbedded && remotes.length === 0,
     clients,
-    clientLine,
+    setClientLine,
     meters: {
       ...layer.meters,
       // Packet filters act on traffic that the proxies do not count.

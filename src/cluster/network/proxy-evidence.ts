@@ -3,7 +3,7 @@
 import type { Link, Node } from '#nemesis/world/world';
 import type { Machine } from '../machine.ts';
 import { type ClusterPlan, orderedPairs } from '../plan.ts';
-import type { ByteCounts, Proxies } from '../toxiproxy/proxies.ts';
+import { type ByteCounts, isEmbedded, type Proxies } from '../toxiproxy/proxies.ts';
 import { directConnections, type NodeSockets } from './direct-connections.ts';
 import { linkName } from './links.ts';
 import type { Evidence } from './proven-links.ts';
@@ -45,9 +45,6 @@ function connectionCounts(proxies: ClusterPlan['proxies']): Counts {
     return used;
   };
 }
-
-const isEmbedded = async (server: Proxies): Promise<boolean> =>
-  (await server.version()).endsWith('+dissent.embedded');
 
 /** One for each server that carries links. */
 function countersOf(plan: ClusterPlan, servers: Servers): Promise<readonly Counts[]> {

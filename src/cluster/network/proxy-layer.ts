@@ -15,7 +15,7 @@ import { startToxiproxy } from '../toxiproxy/discover.ts';
 import { connectProxies, type Proxies } from '../toxiproxy/proxies.ts';
 import { type ToxiproxyOptions, toxiproxyText } from '../toxiproxy/server.ts';
 import { trackProxy } from '../usage/harness.ts';
-import { type LineProxy, proxiedLines } from './lines.ts';
+import { type LineProxy, proxiedLines, reconcile } from './lines.ts';
 import { clientsOver } from './links.ts';
 import { bypassedText, type Network, type NetworkRequest } from './network.ts';
 import { createProxies, type ProxyFleet } from './proxy-fleet.ts';
@@ -30,7 +30,7 @@ export interface Layout {
 }
 
 export interface ProxyLayer
-  extends Pick<Network, 'plan' | 'description' | 'clients' | 'clientLine' | 'meters'> {
+  extends Pick<Network, 'plan' | 'description' | 'clients' | 'setClientLine' | 'meters'> {
   /** Distinguishes this cluster's names from others on the same server. */
   readonly prefix: string;
   /** Whether this machine's server is Dissent's own, also if it was started separately. */
@@ -127,6 +127,7 @@ export async function startProxyLayer(
     lines,
     description: request.bypassProxies ? bypassedText : toxiproxyText(toxiproxy),
     clients: clientsOver(clients),
-    clientLine: (node) => line(plan.clientProxies.get(node) ?? ''),
+    setClientLine: (node, state) =>
+      reconcile(line(plan.clientProxies.get(node) ?? ''), node, state),
   };
 }

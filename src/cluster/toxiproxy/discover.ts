@@ -62,7 +62,7 @@ function foldersOf(env: NodeJS.ProcessEnv): readonly string[] {
 const notFound = (env: NodeJS.ProcessEnv): string =>
   `Upstream Toxiproxy was requested, but there is no toxiproxy-server in ${foldersOf(env).join(', ')}.
 next: use the embedded server, name the binary in TOXIPROXY_SERVER, or build it with Go, which calls it \`server\`:
-  go install github.com/Shopify/toxiproxy/v2/cmd/server@v2.12.0
+  go install github.com/Shopify/toxiproxy/v2/cmd/server@v2.13.0
   cd "$(go env GOPATH)/bin" && mv server toxiproxy-server`;
 
 async function useExternal(url: string): Promise<Toxiproxy> {

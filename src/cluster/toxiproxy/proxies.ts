@@ -14,8 +14,14 @@ import {
 import type { Address } from '#packages/core/address';
 import { HarnessFailure } from '#packages/core/errors';
 import { type Fetch, request, ToxiproxyRefusal } from './requests.ts';
-import type { Direction, ProxyState, ToxicState } from './toxic.ts';
-import { decodeProxies, decodeProxyState, decodeToxicState, encodeToxic } from './wire.ts';
+import type { Direction, ProxyState, Toxic, ToxicState } from './toxic.ts';
+import {
+  decodeProxies,
+  decodeProxyState,
+  decodeToxicState,
+  encodeToxic,
+  upstreamHold,
+} from './wire.ts';
 
 export { ToxiproxyRefusal } from './requests.ts';
 
@@ -64,6 +70,9 @@ export interface Proxies {
 /** Bytes since the proxy was created, by direction. */
 export type ByteCounts = Readonly<Record<Direction, number>>;
 
+export const isEmbedded = async (server: Pick<Proxies, 'version'>): Promise<boolean> =>
+  (await server.version()).endsWith('+dissent.embedded');
+
 /** `timeoutMs` limits each request (default 5000), and `fetch` replaces the transport. */
 export function connectProxies(
   url: string,
@@ -73,6 +82,16 @@ export function connectProxies(
   const client = clientOf(url.replace(/\/+$/, ''), timeoutMs, transport);
   const read = async (name: string) =>
     decodeProxyState((await client.api.get<unknown>(proxyUrl(client, name))).data);
+  const version = async (): Promise<string> => {
+    const text = await client.getVersion();
+    return /"version":\s*"([^"]*)"/.exec(text)?.[1] ?? text.trim();
+  };
+  let isUpstream: boolean | undefined;
+  const supported = async (toxic: Toxic): Promise<Toxic> => {
+    if (toxic.kind !== 'bandwidth' || toxic.rateKBps > 0) return toxic;
+    isUpstream ??= !(await isEmbedded({ version }));
+    return isUpstream ? upstreamHold : toxic;
+  };
   return {
     url: client.host,
     get: read,
@@ -80,7 +99,8 @@ export function connectProxies(
       create(client, name, upstream, { listen, enabled }),
     list: async () => decodeProxies((await client.api.get<unknown>(`${client.host}/proxies`)).data),
     remove: (name) => unlessAbsent(client.api.delete(proxyUrl(client, name))),
-    setToxic: (proxy, toxic) => setToxic(client, proxy, { toxicity: 1, ...toxic }),
+    setToxic: async (proxy, state) =>
+      setToxic(client, proxy, { toxicity: 1, ...state }, await supported(state.toxic)),
     removeToxic: (proxy, toxic) =>
       unlessAbsent(client.api.delete(`${proxyUrl(client, proxy)}/toxics/${checkedName(toxic)}`)),
     setEnabled: async (proxy, enabled) => {
@@ -93,10 +113,7 @@ export function connectProxies(
       return state;
     },
     reset: () => client.reset(),
-    version: async () => {
-      const text = await client.getVersion();
-      return /"version":\s*"([^"]*)"/.exec(text)?.[1] ?? text.trim();
-    },
+    version,
     sourcePorts: () => sourcePortsOf(client),
     carried: async () => {
       try {
@@ -180,7 +197,13 @@ async function create(
   return decodeProxyState({ ...proxy.toJson(), toxics: [] });
 }
 
-async function setToxic(client: Client, proxy: string, wanted: ToxicState): Promise<ToxicState> {
+/** `toxic` is the form in which this server supports the wanted one. */
+async function setToxic(
+  client: Client,
+  proxy: string,
+  wanted: ToxicState,
+  toxic: Toxic,
+): Promise<ToxicState> {
   // Only its name matters, which the client uses in request paths.
   const at = new ClientProxy(client, {
     name: checkedName(proxy),
@@ -190,7 +213,7 @@ async function setToxic(client: Client, proxy: string, wanted: ToxicState): Prom
     toxics: [],
   });
   checkedName(wanted.name);
-  const body = encodeToxic(wanted);
+  const body = encodeToxic({ ...wanted, toxic });
   const installed = decodeToxicState((await addOrUpdate(at, body)).toJson());
   if (!isDeepStrictEqual(installed, wanted))
     throw new HarnessFailure(

@@ -5,19 +5,19 @@ import {
   closeSync,
   createWriteStream,
   fstatSync,
-  mkdtempSync,
   openSync,
+  readFileSync,
   readSync,
   rmSync,
   type WriteStream,
 } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { HarnessFailure, messageOf } from '#packages/core/errors';
+import { ownedFolder } from '../owned-folder.ts';
 import { connectProxies } from './proxies.ts';
 import type { Toxiproxy, ToxiproxyOptions } from './server.ts';
 
@@ -72,6 +72,18 @@ export async function startChild(program: Program, options: ToxiproxyOptions): P
   }
 }
 
+/** A build by `go install` calls its version `git`, but Go has recorded that of the module. */
+function builtVersion(binary: string): string | undefined {
+  try {
+    const bytes = readFileSync(binary);
+    const at = bytes.indexOf('\nmod\tgithub.com/Shopify/toxiproxy');
+    return at < 0 ? undefined : /\tv(\d\S*)/.exec(bytes.toString('latin1', at, at + 100))?.[1];
+  } catch {
+    // A binary may be executable without being readable.
+    return undefined;
+  }
+}
+
 async function startOnce(program: Program, options: ToxiproxyOptions): Promise<Toxiproxy> {
   const port = program.kind === 'real' ? await freePort(options.port ?? 0) : (options.port ?? 0);
   const log = await openLog(options.logFile);
@@ -91,7 +103,8 @@ async function startOnce(program: Program, options: ToxiproxyOptions): Promise<T
     return {
       url,
       kind: program.kind,
-      version,
+      version:
+        (version === 'git' && program.kind === 'real' && builtVersion(program.binary)) || version,
       ...(pid !== undefined && { pid }),
       died: unexpectedExit(child, () => stopping !== undefined, log.lastLines),
       stop,
@@ -263,7 +276,7 @@ function readTail(path: string): string {
 }
 
 async function openLog(file: string | undefined) {
-  const folder = file === undefined ? mkdtempSync(join(tmpdir(), 'dissent-toxiproxy-')) : undefined;
+  const folder = file === undefined ? ownedFolder('toxiproxy') : undefined;
   const path = file ?? join(folder ?? '', 'log');
   const stream = createWriteStream(path, { flags: 'a' });
   await once(stream, 'open');

@@ -7,6 +7,11 @@ import type { ProxyState, Toxic, ToxicState } from './toxic.ts';
 
 type Attributes = Readonly<Record<string, number>>;
 
+/**
+ * Upstream takes a bandwidth of 0 for no limit since 2.13. This latency holds data in any release.
+ */
+export const upstreamHold = { kind: 'latency', latencyMs: 2 ** 31 - 1, jitterMs: 0 } as const;
+
 function attributesOf(toxic: Toxic): Attributes {
   switch (toxic.kind) {
     case 'noop':
@@ -82,6 +87,8 @@ function toxicOf(wire: z.infer<typeof toxicSchema>): Toxic {
     case 'noop':
       return { kind: wire.type };
     case 'latency':
+      if (wire.attributes.latency === upstreamHold.latencyMs)
+        return { kind: 'bandwidth', rateKBps: 0 };
       return {
         kind: wire.type,
         latencyMs: wire.attributes.latency,

@@ -40,7 +40,8 @@ function fieldIn(text: string, name: string): number | undefined {
 /** Undefined if the process is gone. A zombie still has its totals. */
 export function readProcess(pid: number): Reading | undefined {
   const fields = statFields(`/proc/${pid}/stat`);
-  if (fields === undefined) return undefined;
+  // In the state X, the kernel is adding the totals to the parent's.
+  if (fields === undefined || fields[0] === 'X') return undefined;
   const userAndSystem = (at: number): number =>
     msPerTick * (Number(fields[at]) + Number(fields[at + 1]));
   return {
@@ -71,6 +72,21 @@ function residentBytes(pids: readonly number[]): number {
 type Readings = ReadonlyMap<number, Reading>;
 
 /**
+ * Reads the processes until none has vanished since the previous pass. A child that is reaped
+ * between its parent's reading and its own would count twice.
+ */
+function snapshot(pids: ReadonlySet<number>, read: typeof readProcess): Readings {
+  const readings = new Map<number, Reading>();
+  for (const pid of pids) {
+    const reading = read(pid);
+    if (reading !== undefined) readings.set(pid, reading);
+  }
+  if (pids.size === 1) return readings;
+  const survivors = new Set(readings.keys().filter((pid) => read(pid) !== undefined));
+  return survivors.size === pids.size ? readings : snapshot(survivors, read);
+}
+
+/**
  * By surviving process: what was already counted for its descendants that are gone. The kernel adds
  * it to the process that waits for them.
  */
@@ -88,16 +104,19 @@ function inherited(before: Readings, now: Readings) {
 }
 
 /** Returns a function that samples the tree and returns its totals, which outlast its processes. */
-export function processMeter(members: () => readonly number[]): () => ProcessUsage {
+export function processMeter(
+  members: () => readonly number[],
+  read: typeof readProcess = readProcess,
+): () => ProcessUsage {
   let before: Readings = new Map();
   let [cpuMs, peakMemoryBytes] = [0, 0];
   let diskBytes: number | undefined;
   return () => {
     const running = members();
     const now = new Map<number, Reading>();
-    for (const pid of new Set([...before.keys(), ...running])) {
-      const [old, reading] = [before.get(pid), readProcess(pid)];
-      if (reading === undefined || (old && old.startTime !== reading.startTime)) continue;
+    for (const [pid, reading] of snapshot(new Set([...before.keys(), ...running]), read)) {
+      const old = before.get(pid);
+      if (old && old.startTime !== reading.startTime) continue;
       now.set(pid, { ...reading, diskBytes: reading.diskBytes ?? old?.diskBytes });
     }
     const counted = inherited(before, now);

@@ -55,6 +55,6 @@ export const consensus: WorkloadKind<z.infer<typeof options>, Body> = {
         ...sharedCheckers({ availability }, { decide_ok: ['value'] }),
       ],
     };
-    return withRetries(workload, { availability }, settings);
+    return withRetries(workload, { availability });
   },
 };

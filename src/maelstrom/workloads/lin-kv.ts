@@ -81,7 +81,7 @@ export const linKv: WorkloadKind<z.infer<typeof options>, Body> = {
     const workload: Workload<Body> = {
       ...registers,
       name: 'lin-kv',
-      generator: settings.workloadVersion === undefined ? generator : withOptionalCas(generator),
+      generator: withOptionalCas(generator),
       ...speaking({
         read: {
           isRead: true,
@@ -112,6 +112,6 @@ export const linKv: WorkloadKind<z.infer<typeof options>, Body> = {
         ...sharedCheckers({ availability }, { read_ok: ['value'], write_ok: [], cas_ok: [] }),
       ],
     };
-    return withRetries(workload, { availability }, settings);
+    return withRetries(workload, { availability });
   },
 };

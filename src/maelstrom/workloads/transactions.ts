@@ -60,7 +60,7 @@ const transactions = (
   name,
   summary,
   options,
-  create(chosen, settings) {
+  create(chosen) {
     const workload: Workload<Body> = {
       name,
       claim: `Transactions are ${chosen.consistencyModels.join(' and ')}.`,
@@ -74,7 +74,7 @@ const transactions = (
     };
     // A weaker model may hold only while a client stays with its node.
     return chosen.consistencyModels.includes('strict-serializable')
-      ? withRetries(workload, chosen, settings)
+      ? withRetries(workload, chosen)
       : workload;
   },
 });

@@ -1,8 +1,9 @@
-/** The faults of a simulated network that no schedule lists. */
+/** The faults of a simulation that no schedule lists. */
 
 import { duration, listed } from '#reports/kit/text';
 import type { EvidenceStep } from '#reports/run/results';
 import type { RunEvent } from '#reports/run/types';
+import { lostMessagesStep } from '../loop/lost-messages.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
 function backgroundText({ sim }: TestSpec, events: readonly RunEvent[]): string | undefined {
@@ -21,15 +22,27 @@ function backgroundText({ sim }: TestSpec, events: readonly RunEvent[]): string 
   return `Background faults: of all messages during the workload, ${listed(parts)}.`;
 }
 
+const startCrashText = ({ startCrash }: TestSpec): string | undefined =>
+  startCrash === undefined
+    ? undefined
+    : `Each node is killed in its first start, and started again: the first before its disk call ${startCrash}, and each further one a call later.`;
+
 /**
- * Prepends a step that describes the network's background faults, if there were any. The step takes
- * the time of the first one, so that the viewer still zooms in on the failure.
+ * Adds the messages that an episode has lost, and prepends steps that describe the kills in the
+ * first start and the network's background faults, if there were any. Those take the time of the
+ * first step, so that the viewer still zooms in on the failure.
  */
 export function withBackgroundFaults(
   steps: EvidenceStep[],
   spec: TestSpec,
   events: readonly RunEvent[] = [],
 ): EvidenceStep[] {
-  const text = backgroundText(spec, events);
-  return text ? [{ kind: 'network', timeMs: steps[0]?.timeMs ?? 0, text }, ...steps] : steps;
+  const lost = lostMessagesStep(steps, spec, events);
+  const all = lost ? [...steps, lost].sort((a, b) => a.timeMs - b.timeMs) : steps;
+  const timeMs = all[0]?.timeMs ?? 0;
+  const [start, network] = [startCrashText(spec), backgroundText(spec, events)];
+  const first: EvidenceStep[] = [];
+  if (start) first.push({ kind: 'process', timeMs, text: start, isDecisive: true });
+  if (network) first.push({ kind: 'network', timeMs, text: network });
+  return [...first, ...all];
 }

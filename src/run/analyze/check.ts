@@ -96,7 +96,7 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
   };
   const checkers: Record<string, CheckResult> = {};
   const claims: Claim[] = [];
-  const isLenient = run.circumstances !== undefined && !run.circumstances.requiresClaims;
+  const isLenient = run.circumstances?.claimsAreOptional === true;
   for (const checker of checkersFor(run, isBrief)) {
     if (by?.includes(detectorOf(checker)) === false) continue;
     const raw = await checkSafely(isBrief ? checker : withReduction(checker), context);
@@ -122,7 +122,7 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
   const isExcused = kept.findings.some(({ kind }) => kind === 'unsupported-call');
   const verdict = withEarliest(named, run, by?.includes('crash') !== false && !isExcused);
   return {
-    verdict: withLeads(verdict, results),
+    verdict: await withLeads(verdict, run, results, kept.findings),
     checkers: results,
     findings: kept.findings,
     claims: sumOfClaims(claimsOfSystem(claims, run.spec, checkers['invariants'])),

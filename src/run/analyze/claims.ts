@@ -6,7 +6,14 @@ import { applyOrder } from '#checkers/invariants/facts';
 import { appliedOnce } from '#checkers/invariants/repeats';
 import { observationOf } from '#checkers/observe';
 import { messageTypeIn } from '#nemesis/message-type';
-import { type Claim, combined, gapsOfRun, isExcused, isMissed } from '#packages/core/claim';
+import {
+  asOptional,
+  type Claim,
+  combined,
+  gapsOfRun,
+  isExcused,
+  isMissed,
+} from '#packages/core/claim';
 import { fieldOf } from '#packages/core/fields';
 import type { History } from '#packages/core/history/operation';
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
@@ -16,6 +23,7 @@ import { gapTexts } from '#reports/kit/claim-text';
 import type { FoundBy } from '#reports/run/results';
 import { hasOwnIo, systems } from '../../systems/index.ts';
 import { rules } from '../rules/all.ts';
+import { claimsOfStage } from '../rules/stage-claims.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
 function eventClaims({
@@ -64,7 +72,7 @@ const notInjected = (name: string, cause: string): Claim => ({
   mayBeChance: true,
 });
 
-/** A user's fault need not state an observation, and those of earlier releases recorded none. */
+/** The evidence of an installed fault that states no observation, as a user's fault may. */
 const injected: Observation = { kind: 'observed', counts: { injections: 1 } };
 
 function injectionClaim({ kind: name, outcome, observation }: FaultWindow): Claim {
@@ -87,18 +95,33 @@ function claimName(kind: string, parameters: unknown): string {
   return type === undefined ? kind : `${kind} of ${type}`;
 }
 
+/**
+ * On real processes a jump may take effect where a drift does not, and would hide that. The claim
+ * of the kind decides the verdict, and this one says whether the drifts were tested too.
+ */
+function driftClaims(windows: readonly FaultWindow[]): Claim[] {
+  const drifts = windows.filter(
+    ({ kind, parameters }) => kind === 'clock' && fieldOf(parameters, 'mode') === 'drift',
+  );
+  if (drifts.length === 0) return [];
+  const all = drifts.map(injectionClaim).reduce(combined);
+  return [asOptional({ ...all, name: 'clock drift', tests: 1 })];
+}
+
 /** One claim for each planned kind. It is tested if any of its injections observed an effect. */
 export function faultClaims(
-  { schedule }: Pick<TestSpec, 'schedule'>,
+  { schedule, world }: Pick<TestSpec, 'schedule' | 'world'>,
   windows: readonly FaultWindow[],
 ): Claim[] {
   const byName = Map.groupBy(windows, ({ kind, parameters }) => claimName(kind, parameters));
-  return [...new Set(schedule.map(({ fault }) => claimName(fault.kind, fault)))].map((name) => {
+  const names = new Set(schedule.map(({ fault }) => claimName(fault.kind, fault)));
+  const planned = [...names].map((name) => {
     const all = byName.get(name)?.map(injectionClaim).reduce(combined);
     return all
       ? { ...all, name, tests: 1 }
       : notInjected(name, 'the run ended before its scheduled start');
   });
+  return world === 'real' ? [...planned, ...driftClaims(windows)] : planned;
 }
 
 /** Why a run with these claims could not have shown this failure; undefined if it could. */
@@ -165,7 +188,7 @@ export function claimsOfSystem(
   const remedy = systems.get(spec.system)?.remedies?.progress;
   const lacking = remedy === undefined ? [] : lackingEvent('apply', spec, invariants);
   const lackingLeader = hasOwnIo(spec.system) ? [] : lackingEvent('leader', spec, invariants);
-  const own = claims.map((claim) => {
+  const remedied = claims.map((claim) => {
     if (lackingLeader.includes(claim.name) && !isExcused(claim))
       return { ...claim, observation: noReportedLeader };
     const isLacking = lacking.includes(claim.name) && !isExcused(claim);
@@ -173,6 +196,7 @@ export function claimsOfSystem(
     const cause = 'no node reported an applied entry';
     return { ...claim, observation: { ...claim.observation, cause, remedy } };
   });
+  const own = claimsOfStage(remedied, systems.get(spec.system)?.implemented);
   if (hasOwnIo(spec.system)) return own;
   return [
     ...own.filter(

@@ -3,11 +3,11 @@
  * `dissent` does.
  */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckResult, ShippedChecker, Valid } from '#checkers/checker';
 import { givenOperations } from '#checkers/observe';
+import { ownedFolder } from '../../cluster/owned-folder.ts';
 import { writeTest } from '../folder/folder.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { writeHistory } from '../folder/write-files.ts';
@@ -29,7 +29,7 @@ export const commandCheck = (command: string, run: FinishedRun): ShippedChecker 
   observationIn: givenOperations,
   async check({ folder, timeLimitMs }) {
     if (folder !== undefined) return runCommand(command, folder, timeLimitMs);
-    const temporary = mkdtempSync(join(tmpdir(), 'dissent-check-'));
+    const temporary = ownedFolder('check');
     try {
       await writeRun(temporary, run);
       return await runCommand(command, temporary, timeLimitMs);

@@ -17,12 +17,7 @@ import {
 } from '#packages/core/panic';
 import { stableText } from '#packages/core/stable-text';
 import type { Crash, Results } from '#reports/run/results';
-import {
-  applicationFrame,
-  crashStart,
-  frameByName,
-  framesIn,
-} from '../../sim/runtime/go/traces.ts';
+import { applicationFrame, crashStart, framesIn } from '../../sim/runtime/go/traces.ts';
 import type { UnsupportedCall } from '../../sim/runtime/kernel/unsupported-call.ts';
 import { readTimedLines } from '../folder/log-lines.ts';
 import { isCrash } from '../rules/external-causes.ts';
@@ -39,7 +34,6 @@ export interface SignedCrash {
   readonly crash: Crash;
   readonly signature: string;
   readonly identity: FailureIdentity;
-  readonly formerSignature?: string;
   /** As the log check or the finding of the exit words them. */
   readonly reason: string;
   readonly explanation: string;
@@ -66,35 +60,26 @@ function withoutSimulator(trace: string): string {
 }
 
 /** The messages of Go and Node name no place, and every nil dereference has the same one. */
-function withPlace(
-  { message, from, to }: Panic,
-  { lines }: Excerpt,
-  frameOf = applicationFrame,
-  stackOf = withoutSimulator,
-): string {
+function withPlace({ message, from, to }: Panic, { lines }: Excerpt): string {
   if (message !== lines[from]) return message;
   const trace = lines.slice(to + 1, to + traceLines).join('\n');
   if (!crashStart.test(message)) {
     const [, place] =
-      /^\s+at .*?([^/( ]+\.[cm]?[jt]s:\d+):\d+\)?(?: \{)?$/m.exec(stackOf(trace)) ?? [];
+      /^\s+at .*?([^/( ]+\.[cm]?[jt]s:\d+):\d+\)?(?: \{)?$/m.exec(withoutSimulator(trace)) ?? [];
     return place === undefined ? message : `${message} (${place})`;
   }
-  const frame = frameOf(framesIn(trace));
+  const frame = applicationFrame(framesIn(trace));
   return frame ? `${message} at ${basename(frame.name)} (${basename(frame.place)})` : message;
 }
 
 function quoted(node: string, panic: Panic, excerpt: Excerpt) {
-  const { message, asRaised = message, from, to } = panic;
+  const { message, from, to } = panic;
   const placed = withPlace(panic, excerpt);
   const { signature, identity } = signedCrash(placed);
-  const formerSignature = crashSignature(
-    withPlace({ ...panic, message: asRaised }, excerpt, frameByName, (trace) => trace),
-  );
   const lines = [excerpt.first + from, excerpt.first + to] as const;
   return {
     signature,
     identity,
-    ...(formerSignature !== signature && { formerSignature }),
     crash: { node, message: crashStart.test(message) ? placed : message, lines },
   };
 }
@@ -214,11 +199,7 @@ export async function crashesIn(
       ({ crash: { node, lines } }) =>
         node === exit.node && cause && lines && lines[0] <= cause.line,
     );
-    const report = all[at];
-    if (report === undefined) all.push(ofExit);
-    // Releases that did not recognize the report named the crash by its exit.
-    else if (report.signature !== ofExit.signature)
-      all[at] = { formerSignature: ofExit.signature, ...report };
+    if (all[at] === undefined) all.push(ofExit);
   }
   const causes = callsBehindCrashes(
     run.history,

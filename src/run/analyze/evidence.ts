@@ -15,12 +15,13 @@ import type { EvidenceStep, Harm, LivenessEvidence, Results } from '#reports/run
 import type { RunEvents } from '#reports/run/types';
 import { isPeerMessage } from '#reports/sequence/steps';
 import { threadSteps } from '#reports/threads/steps';
-import { harmOf, harmOfStall, worstChecker } from '#reports/verdict/harm';
+import { missingVoteSteps } from '#reports/verdict/elections/missing-votes';
+import { risingBallotSteps } from '#reports/verdict/elections/rising-ballots';
+import { harmOf, harmOfStall, shownAtMs, worstChecker } from '#reports/verdict/harm';
 import { headlineText } from '#reports/verdict/headline';
 import { livenessSteps } from '#reports/verdict/liveness-steps';
 import { logText } from '#reports/verdict/log-text';
 import { lostInCrash } from '#reports/verdict/lost-in-crash';
-import { risingBallotSteps } from '#reports/verdict/rising-ballots';
 import { lostMessageAdvice, lostMessageStep } from '#reports/verdict/stall-messages';
 import { stepsOf } from '#reports/verdict/steps';
 import { verdictOf } from '#reports/verdict/verdict';
@@ -82,6 +83,11 @@ async function harmIn(
     ...(crash && { crash }),
     ...(atMs !== undefined && { betweenMs: [atMs, atMs] }),
   };
+}
+
+function harmTimeMs({ betweenMs }: Harm, { checkers }: Results, { history }: Recorded) {
+  const anomaly = worstChecker(checkers)?.[1].anomalies?.[0];
+  return betweenMs?.[1] ?? (anomaly && shownAtMs(anomaly, history));
 }
 
 /**
@@ -184,6 +190,7 @@ function stallEvidence(
   if (liveness === undefined) return { steps: [] };
   const steps = [
     ...livenessSteps(liveness, events),
+    ...missingVoteSteps(liveness, events, leaderships),
     ...risingBallotSteps(readBallots(recorded, liveness), liveness),
   ];
   const lost = lostMessageStep(liveness, events, leaderships);
@@ -248,7 +255,7 @@ export async function explainRun(
       outliers: stall?.rule === 'nodes-end-alike' ? outliersIn(recorded) : [],
     }),
     ...ofStall.steps,
-    ...causeSteps(results, harm),
+    ...causeSteps(results, harmTimeMs(harm, results, recorded)),
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
   const steps = withBackgroundFaults(observed, spec, list);

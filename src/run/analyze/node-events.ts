@@ -10,7 +10,6 @@ import { forEachLine } from '#packages/core/history/index';
 import { remarksIn } from '#packages/core/history/long';
 import { plain, shorten } from '#reports/kit/text';
 import { EventWindow, type Focus } from '#reports/run/event-window';
-import { storedChange } from '#reports/run/former-texts';
 import { eventsInHistory } from '#reports/run/history-events';
 import type { Results } from '#reports/run/results';
 import type { RunEvent, RunEvents } from '#reports/run/types';
@@ -18,6 +17,7 @@ import { clientEvent } from '#reports/trace/client-events';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { messageReader } from '#reports/trace/message-events';
 import { readTimedLines } from '../folder/log-lines.ts';
+import { migratedEvent } from '../folder/migrate/events.ts';
 import type { Recorded } from '../folder/recorded.ts';
 import { readRemoved } from '../folder/removed-directories.ts';
 import { runFiles } from '../folder/run-files.ts';
@@ -35,8 +35,7 @@ const printable = (text: string): string =>
 
 /** Operations and faults come from the history, as for any other run. */
 function eventsOfProgram(event: LoggedEvent): RunEvent[] {
-  const { timeNs, node, kind, text } = event;
-  const change = storedChange(event);
+  const { timeNs, node, kind, text, change } = event;
   const at = { timeMs: timeNs / 1e6, node: plain(node), ...(change && { change }) };
   switch (kind) {
     case 'stdout':
@@ -96,7 +95,7 @@ export async function readRunEvents(
     const messagesOf = messageReader(mappedNames(mapped));
     await forEachLine(programEvents, ({ text, terminated }) => {
       if (!terminated) return;
-      const logged = JSON.parse(text) as LoggedEvent;
+      const logged = migratedEvent(JSON.parse(text) as LoggedEvent);
       const read = ['message', 'duplicate', 'call'].includes(logged.kind)
         ? messagesOf
         : eventsOfProgram;

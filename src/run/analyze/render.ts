@@ -1,6 +1,7 @@
 /** Renders the reports of a run folder. */
 
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { faultLooks } from '#nemesis/index';
 import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
@@ -111,6 +112,22 @@ function claimOf({ spec }: Recorded): { readonly claim?: string } {
   return workloadsOf(spec.system).has(spec.workload) ? { claim: workloadOf({ spec }).claim } : {};
 }
 
+/** The batches that keep their runs in `<part>/<name>/<time>`, with a file that marks each. */
+const batches = [
+  { title: 'comparison', part: 'runs', marker: runFiles.schedule },
+  { title: 'campaign', part: 'real', marker: 'campaign.json' },
+  { title: 'failover measurement', part: 'runs', marker: 'failover.json' },
+  { title: 'sweep', part: 'runs', marker: 'sweep.json' },
+];
+
+function batchOf(folder: string): Pick<ReportData['test'], 'partOf'> {
+  const [parent, up] = [basename(resolve(folder, '../..')), '../../..'];
+  const batch = batches.find(
+    ({ part, marker }) => part === parent && existsSync(join(folder, up, marker)),
+  );
+  return batch ? { partOf: { title: batch.title, report: `${up}/${runFiles.report}` } } : {};
+}
+
 function factsOf(recorded: Recorded) {
   const { spec, circumstances, folder } = recorded;
   const { isNative, messageNotes } = circumstances;
@@ -120,6 +137,7 @@ function factsOf(recorded: Recorded) {
     clients: spec.clients,
     ...(isPaced(spec) && { rate: spec.rate }),
     command: replayCommand(folder),
+    ...batchOf(folder),
     ...(isNative !== undefined && { stopsWith: isNative ? ('gdb' as const) : ('dump' as const) }),
     ...(messageNotes && { messageNotes: messageNotes.map((note) => plain(note)) }),
     startedAt: circumstances.startedAt,

@@ -13,10 +13,11 @@
 
 import { assertionMessageOf } from '#checkers/assertions';
 import type { Anomaly, CheckResult } from '#checkers/checker';
-import { formerPanics, isOfDelivery } from '#checkers/invariants/deliveries';
+import { isOfDelivery } from '#checkers/invariants/deliveries';
 import { exitCodes } from '#packages/core/errors';
 import {
   anomalyIdentity,
+  assertionIdentity,
   type FailureIdentity,
   ruleIdentity,
 } from '#packages/core/failure-identity';
@@ -41,7 +42,7 @@ function identityOf(checker: string, anomaly: Anomaly): FailureIdentity {
   const { name, signature = name } = anomaly;
   if (checker === 'invariants') return { ...ruleIdentity('invariant', signature), rule: name };
   if (checker === 'assertions')
-    return ruleIdentity('assertion', asLine(assertionMessageOf(anomaly)));
+    return assertionIdentity(anomaly.signature ?? asLine(assertionMessageOf(anomaly)));
   return anomalyIdentity(checker, signature);
 }
 
@@ -69,10 +70,14 @@ export function symptomsOf(checker: string, result: CheckResult): Symptom[] {
         ...signed(identityOf(checker, anomaly)),
         ...(by === 'invariant' &&
           anomaly.signature && {
-            formerSignature:
-              formerPanics.get(anomaly.name) ?? ruleIdentity(by, anomaly.name).signature,
+            broaderSignature: ruleIdentity(by, anomaly.name).signature,
           }),
-        ...(checker === oldDataSurvives.name && { formerSignature: signatureInHistory(anomaly) }),
+        // A known failure may also spell out the values of an assertion's message.
+        ...(checker === 'assertions' &&
+          anomaly.signature && {
+            broaderSignature: assertionIdentity(asLine(assertionMessageOf(anomaly))).signature,
+          }),
+        ...(checker === oldDataSurvives.name && { broaderSignature: signatureInHistory(anomaly) }),
       }),
     ),
     // A checker lists only its first anomalies, but may count all.
@@ -118,14 +123,13 @@ export async function withSymptoms(
     ...Object.entries(checkers).flatMap(([name, result]) =>
       result.valid === false && name !== 'log-pattern' ? symptomsOf(name, result) : [],
     ),
-    ...blamed.map(({ identity, formerSignature, explanation, reason }): Symptom => {
+    ...blamed.map(({ identity, explanation, reason }): Symptom => {
       const name = explanation === verdict.explanation ? verdict.name : sameCrash(reason);
       return {
         by: 'crash',
         name,
         explanation,
         ...signed(identity),
-        ...(formerSignature && { formerSignature }),
       };
     }),
     ...stallSymptoms(

@@ -37,18 +37,24 @@ export function watchLag(nowNs: () => number): () => Measured {
   };
 }
 
+/** Returns for how long the harness was stalled in the whole seconds that cover an interval. */
+export function lagIn([fromNs, toNs]: readonly [number, number], { harnessLag = {} }: Measured) {
+  const [from, to] = [Math.floor(fromNs / 1e9), Math.ceil(toNs / 1e9)];
+  let lost = 0;
+  for (let second = from; second < to; second += 1) lost += (harnessLag[second] ?? 0) / 1000;
+  const text = `the harness itself was stalled for ${lost.toFixed(1)} of these ${to - from} s: lower the load on this machine`;
+  return { lostMs: 1000 * lost, isStarved: lost > starvedFraction * (to - from), text };
+}
+
 /** Makes a stall inconclusive if the harness itself was stalled for much of it. */
 export const unlessStarved = (
   stalls: readonly Finding[],
-  { harnessLag = {} }: Measured = {},
+  measured: Measured = {},
 ): readonly Finding[] =>
   stalls.map((stall) => {
     if (stall.valid !== false || stall.duringNs === undefined) return stall;
-    const [from, to] = [Math.floor(stall.duringNs[0] / 1e9), Math.ceil(stall.duringNs[1] / 1e9)];
-    let lost = 0;
-    for (let second = from; second < to; second += 1) lost += (harnessLag[second] ?? 0) / 1000;
-    if (lost <= starvedFraction * (to - from)) return stall;
+    const { isStarved, text } = lagIn(stall.duringNs, measured);
+    if (!isStarved) return stall;
     const [what] = stall.reason.split('\n');
-    const reason = `${what}, but the harness itself was stalled for ${lost.toFixed(1)} of these ${to - from} s: lower the load on this machine`;
-    return { kind: stall.kind, valid: 'unknown', reason };
+    return { kind: stall.kind, valid: 'unknown', reason: `${what}, but ${text}` };
   });

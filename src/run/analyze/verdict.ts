@@ -36,11 +36,8 @@ export interface Symptom {
   readonly signature: string;
   /** The same as fields. */
   readonly identity: FailureIdentity;
-  /**
-   * Its signature in older files, such as that of a library's panic without the application's
-   * frame.
-   */
-  readonly formerSignature?: string;
+  /** Another signature by which a known failure may name it, such as its invariant's. */
+  readonly broaderSignature?: string;
   /** In a hunt: the entry of the known failures that mutes it. */
   readonly known?: string;
   /** Names an entry of the known failures that nearly mutes it, and the difference. */
@@ -174,17 +171,15 @@ interface Named {
   readonly by: FoundBy;
   readonly name: string;
   readonly signature?: string | undefined;
-  readonly formerSignature?: string;
 }
 
 /**
  * The name of a panic lacks its message. Its signature has that, and a source line, which an edit
- * may have moved. A recorded panic of the glue may have become an invariant.
+ * may have moved.
  */
 const isAlike = (a: Named, b: Named): boolean =>
   b.by === 'crash' && a.signature !== undefined && b.signature !== undefined
-    ? isSameCrash(a.signature, b.signature) ||
-      isSameCrash(a.formerSignature ?? a.signature, b.signature)
+    ? isSameCrash(a.signature, b.signature)
     : a.by === b.by && withoutLineCount(a.name) === withoutLineCount(b.name);
 
 /**

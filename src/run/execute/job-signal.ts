@@ -10,6 +10,8 @@ const current = new AsyncLocalStorage<AbortSignal>();
 
 export const stoppedBy = <T>(signal: AbortSignal, job: () => T): T => current.run(signal, job);
 
+export const isInJob = (): boolean => current.getStore() !== undefined;
+
 /** Adds the signal of the current job, if any. Throws its reason if it is aborted already. */
 export function withJobSignal<T extends Observers>(observers: T): T {
   const signal = current.getStore();

@@ -1,19 +1,17 @@
 /** The main phase of a test: its workload, which runs while the nemesis injects faults. */
 
-import {
-  clients,
-  type Generator,
-  phases,
-  stagger,
-  timeLimit,
-} from '#packages/core/generator/index';
+import { clients, type Generator, phases, timeLimit } from '#packages/core/generator/index';
 import { amendableScript } from '#packages/core/generator/script';
-import { amendableTimeLimit } from '#packages/core/generator/time';
+import { amendableTimeLimit, variableStagger } from '#packages/core/generator/time';
+import { systems } from '../../systems/index.ts';
 import { dutyCycle, inBursts } from '../interpreter/bursts.ts';
 import { lazily, pause, unless } from '../interpreter/phases.ts';
+import { aimableWorkloads, withAimedRequests } from '../load/aimed-requests.ts';
 import { onDemand } from '../load/spare-clients.ts';
+import { known } from '../spec/known.ts';
 import { rolesOf } from '../spec/roles.ts';
 import type { Nemesis } from './nemesis.ts';
+import { nodeOf } from './run-clients.ts';
 import type { RunningTest } from './running-test.ts';
 
 /**
@@ -32,19 +30,37 @@ export function mainPhase(
   return healEarly ? unless(() => healEarly.aborted, planned) : planned;
 }
 
+/** Aimed requests look for a new leader this many times per election timeout. */
+const pollsPerTimeout = 10;
+
+/** Adds aimed requests, if the workload allows them. */
+function aimed(run: RunningTest, paced: Generator): Generator {
+  const { spec, workload, stage } = run;
+  const { finalReads: reads } = workload;
+  if (reads === undefined || !aimableWorkloads.includes(spec.workload)) return paced;
+  const timeoutMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
+  return withAimedRequests(paced, {
+    leaders: () => stage.system.world.lastLeaders?.() ?? [],
+    nodeOf: (thread) => nodeOf(run, thread),
+    read: (key) => reads.read(key),
+    pollNs: Math.ceil((timeoutMs * 1e6) / pollsPerTimeout),
+  });
+}
+
 /** The workload's operations at the test's rate, or its scripted ones, until its time is over. */
 function pacedWorkload(run: RunningTest, nemesis: Nemesis): Generator {
   const { spec, workload, stage } = run;
+  const intervalMs = (1000 * dutyCycle(spec.bursts)) / spec.rate;
   const paced =
     spec.closedLoop === true
       ? workload.generator
-      : stagger(
-          (1000 * dutyCycle(spec.bursts)) / spec.rate,
+      : variableStagger(
+          () => intervalMs / nemesis.speedup(),
           onDemand(workload.generator, spec, rolesOf(spec).servers.length),
         );
   const operations =
     spec.operations === undefined
-      ? inBursts(spec.bursts, paced)
+      ? inBursts(spec.bursts, spec.aimsRequests ? aimed(run, paced) : paced)
       : amendableScript(() => run.spec.operations ?? [], workload.rebinding?.());
   const whole = amendableTimeLimit(
     () => run.spec.time * 1000,

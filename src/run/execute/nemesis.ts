@@ -3,6 +3,9 @@
  */
 
 import { faults } from '#nemesis/index';
+import { failoverScenarios } from '#nemesis/scenario/failovers';
+import { playScenarios } from '#nemesis/scenario/play';
+import { scenarioRemark } from '#nemesis/scenario/record';
 import {
   amendableEntriesMax,
   amendablePlayer,
@@ -12,16 +15,15 @@ import {
   play,
 } from '#nemesis/schedule/player';
 import { type Playing, playWithRetries } from '#nemesis/schedule/retries';
-import { playInTurn } from '#nemesis/schedule/turns';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import type { PlayedEpisode } from '../../system-kind/stage.ts';
 import { systems } from '../../systems/index.ts';
+import { isLeaderless } from '../spec/build-spec.ts';
 import { known } from '../spec/known.ts';
-import { nodesByRegion, nodesOfClients } from '../spec/placement.ts';
+import { nodesByRegion } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { faultStreamIn, type TestSpec } from '../spec/spec.ts';
 import type { RunningTest } from './running-test.ts';
-import { watchService } from './service.ts';
 
 /**
  * A randomized election timeout is up to twice the least one, and the election itself takes time.
@@ -40,6 +42,8 @@ export interface Nemesis extends Playing {
   active(): readonly string[];
   /** The nodes that they are aimed at. */
   readonly targets: () => readonly string[];
+  /** The factor by which a scenario currently raises the rate of the workload. */
+  readonly speedup: () => number;
 }
 
 /** Starts playing the test's fault schedule, and records each injection and heal in the history. */
@@ -71,8 +75,12 @@ export function startNemesis(run: RunningTest): Nemesis {
     followed.catch(() => undefined);
     return followed;
   };
-  const { over: played, isOwing } = playSchedule(run, signal, report, (amended) => {
-    over = follow(amended);
+  let speedup = 1;
+  const { over: played, isOwing } = playSchedule(run, signal, report, {
+    onAmended(amended) {
+      over = follow(amended);
+    },
+    setSpeedup: (factor) => (speedup = factor),
   });
   let over = follow(played);
   const areMembersFinal = watchMembers(run, () => over, ended.signal);
@@ -82,6 +90,7 @@ export function startNemesis(run: RunningTest): Nemesis {
     },
     isOwing,
     isOver: () => isOver,
+    speedup: () => speedup,
     isHealed: () => isOver && areMembersFinal(),
     // The default reason is an Error, whose stack trace costs more than many simulated messages.
     healNow: () => ended.abort('the faults are over'),
@@ -115,15 +124,40 @@ async function healedWhen(signal: AbortSignal, episode: PlayedEpisode): Playing[
   return episode.faults;
 }
 
+const playScenariosOf = (
+  { spec, stage, recorder, control }: RunningTest,
+  options: PlayOptions,
+  setSpeedup: PlayHooks['setSpeedup'],
+): Playing['over'] =>
+  playScenarios({
+    ...options,
+    ...(spec.scenarios ? { scenarios: spec.scenarios } : failoverScenarios(options.schedule)),
+    history: recorder.operations,
+    rate: spec.rate,
+    outageThresholdMs: spec.outageThresholdMs,
+    isLeaderless: isLeaderless(spec),
+    statuses: () => stage.system.statuses(),
+    sent: async () => (await stage.system.linkTraffic?.())?.sent,
+    setSpeedup,
+    record: (value) => control.remark({ f: scenarioRemark, value }),
+  });
+
+interface PlayHooks {
+  readonly onAmended: (over: Playing['over']) => void;
+  readonly setSpeedup: (factor: number) => void;
+}
+
 /**
- * Plays the schedule one fault after another, with retries if it was generated, or else as written.
+ * Plays the schedule one scenario after another, with retries if it was generated, or else as
+ * written.
  */
 function playSchedule(
-  { spec, stage, recorder }: RunningTest,
+  run: RunningTest,
   signal: AbortSignal,
   report: PlayOptions['report'],
-  onAmended: (over: Playing['over']) => void,
+  { onAmended, setSpeedup }: PlayHooks,
 ): Playing {
+  const { spec, stage } = run;
   if (stage.episode) return { over: healedWhen(signal, stage.episode), isOwing: () => false };
   const { world } = stage.system;
   const electionMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
@@ -148,15 +182,7 @@ function playSchedule(
     report,
   };
   const isOwing = () => false;
-  if (spec.inTurn === true) {
-    const { servers } = rolesOf(spec, world.nodes);
-    const nodes = spec.regions?.clients ? nodesOfClients(spec, servers) : servers;
-    const clients = { rate: spec.rate, nodes };
-    return {
-      over: playInTurn(options, watchService(recorder.operations, stage.clock, clients)),
-      isOwing,
-    };
-  }
+  if (spec.inTurn) return { over: playScenariosOf(run, options, setSpeedup), isOwing };
   if (spec.nemesis.length > 0) return playWithRetries(options, spec.require);
   const { amendments } = stage;
   if (!amendments || spec.schedule.length > amendableEntriesMax)

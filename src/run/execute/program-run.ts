@@ -1,16 +1,12 @@
 /** What the runs of users' programs share, in the simulated runtime and in the step loop. */
 
 import type { Clock } from '#nemesis/schedule/clock';
-import type { LoggedEvent } from '#reports/trace/event-log';
 import type { SimTimeline } from '../../sim/timeline.ts';
 import type { Timeline } from '../../system-kind/timeline.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
 /** Virtual time for the start of the cluster, healing and the liveness check, in ms. */
 const overheadMs = 3_600_000;
-
-/** A long run keeps at least this many of its latest events. */
-const eventsKept = 250_000;
 
 /** Returns the virtual time after which a simulation of this test is given up. */
 export const limitMsOf = ({ time, recoveryTimeoutMs }: TestSpec): number =>
@@ -27,18 +23,4 @@ export function timelineFrom(timeline: SimTimeline, originNs: number): Timeline 
     soon: (run) => timeline.soon(() => void run()),
     sleepUntil: (ns, signal) => timeline.sleepUntil(originNs + Math.ceil(ns), signal),
   };
-}
-
-/** A bounded buffer of a run's latest events. */
-export class LatestEvents {
-  #events: LoggedEvent[] = [];
-
-  readonly add = (event: LoggedEvent): void => {
-    if (this.#events.push(event) === 2 * eventsKept) this.#events = this.#events.slice(eventsKept);
-  };
-
-  /** On the clock of the history. */
-  since(originNs: number): LoggedEvent[] {
-    return this.#events.map((event) => ({ ...event, timeNs: event.timeNs - originNs }));
-  }
 }

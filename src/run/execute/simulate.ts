@@ -33,17 +33,19 @@ export interface SimulateOptions extends InProcessOptions, BuiltinObservers {
    * differ. Also keeps `events`.
    */
   readonly isVerified?: boolean;
-  /** Programs: collects `features`. Has no effect on the run. */
-  readonly features?: boolean | undefined;
+  /** Programs: runs in a process that ends with the run, and so keeps no memory. */
+  readonly isFresh?: boolean | undefined;
   /** Programs: collects `sightings`. Has no effect on the run. */
   readonly findsPoints?: boolean | undefined;
   /** Native programs: collects `source`. Has no effect on the run. */
   readonly coversLines?: boolean | undefined;
   /** Programs: as in `ProgramJob`. */
   readonly usesCheckpoints?: boolean | undefined;
+  readonly spool?: string | undefined;
   readonly captures?: boolean | undefined;
   readonly endsEarly?: boolean | undefined;
   readonly announcesStall?: boolean | undefined;
+  readonly trustsStall?: boolean | undefined;
   readonly skipsFinalPhase?: boolean | undefined;
   /** Programs: waits for a debugger on this port. */
   readonly inspectPort?: number | undefined;

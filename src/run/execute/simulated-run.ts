@@ -6,7 +6,6 @@ import type { History } from '#packages/core/history/operation';
 import type { SourceCoverage } from '#packages/core/source-coverage';
 import type { SourceStep } from '#reports/source/types';
 import type { LoggedEvent } from '#reports/trace/event-log';
-import type { Feature } from '../../sim/feature.ts';
 import type { Removal } from '../../sim/runtime/fs/removals.ts';
 import type { Captured } from '../../sim/runtime/net/capture.ts';
 import type { Explored } from '../../system-kind/episode.ts';
@@ -14,6 +13,7 @@ import type { PatternMatches } from '../../system-kind/protocol.ts';
 import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 import type { ClusterSummary } from '../../system-kind/simulator.ts';
 import type { DebugResults } from '../debug/tasks.ts';
+import type { SpooledEvents } from '../programs/event-log.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import type { Supported } from '../spec/abilities.ts';
 import type { TestSpec } from '../spec/spec.ts';
@@ -86,9 +86,11 @@ export interface ProgramFields extends DebugResults {
   readonly removed: readonly (Removal & { readonly node: string })[];
   /**
    * On the clock of the history, so the start of the cluster has negative times. Empty without
-   * `logsEvents`.
+   * `logsEvents`, and with `spool`.
    */
   readonly events: readonly LoggedEvent[];
+  /** With `spool`: the event log, which `eventBatches` reads. */
+  readonly spooledEvents?: SpooledEvents;
   /** With `files`: the bytes of the messages between nodes. */
   readonly captured?: Captured | undefined;
   /** What each node printed. */
@@ -101,8 +103,6 @@ export interface ProgramFields extends DebugResults {
   readonly sightings?: readonly Sighting[];
   readonly occurrences?: ReadonlyMap<string, Occurrences>;
   readonly suspicions?: readonly Suspicion[];
-  /** With `findsFeatures`: what the nodes reached during the workload. */
-  readonly features?: readonly Feature[];
   /** With `coversLines`: what this test and the worker's earlier ones have reached. */
   readonly source?: SourceCoverage;
   /** What traced stepped nodes did, on the clock of the history. */

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import type { z } from 'zod';
 import { BadInput, messageOf } from '#packages/core/errors';
-import { refuseNewer } from '#packages/core/format';
-import { encodingOf } from '#packages/core/user-files/text';
+import { utf8Text } from '#packages/core/user-files/text';
 import { describeIssues } from '../spec/spec.ts';
+import { migratedDocument } from './migrate/index.ts';
 
 /** Throws BadInput that names `source`. */
 export function parseJson(text: string, source: string): unknown {
@@ -23,16 +23,11 @@ export function parseJson(text: string, source: string): unknown {
 export function readDocument(file: string, advice = ''): unknown {
   let value: unknown;
   try {
-    // A committed repro may have been saved by an editor.
-    const bytes = readFileSync(file);
-    const encoding = encodingOf(bytes);
-    if (encoding === 'UTF-32') throw new Error('it is binary or UTF-32');
-    value = JSON.parse(new TextDecoder(encoding).decode(bytes));
+    value = JSON.parse(utf8Text(readFileSync(file)));
   } catch (error) {
     throw new BadInput(`cannot read ${file}: ${messageOf(error)}${advice}`, { cause: error });
   }
-  refuseNewer(value, file);
-  return value;
+  return migratedDocument(value, file);
 }
 
 /** Throws BadInput that lists what does not match the schema. */

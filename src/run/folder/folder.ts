@@ -9,18 +9,20 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
-import { documentText, refuseNewer } from '#packages/core/format';
+import { documentText } from '#packages/core/format';
 import { formatFields } from '#packages/core/format-fields';
 import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
 import type { Results } from '#reports/run/results';
 import { describeIssues, parseSpec, type TestSpec } from '../spec/spec.ts';
 import { parseJson, readDocument, validated } from './document.ts';
-import { runFiles } from './run-files.ts';
+import { migratedDocument } from './migrate/index.ts';
+import { runFiles, storeNames } from './run-files.ts';
 import { replaceFile } from './whole-files.ts';
 
 /** The command that runs the test of a run folder again. */
@@ -36,13 +38,22 @@ function timestamp(now: Date): string {
 }
 
 /**
+ * Keeps a results directory out of Git, if it is the one that was just `created`. A folder that
+ * existed or has another name may hold files that the user commits.
+ */
+function ignoreNewStore(created: string | undefined): void {
+  if (created !== undefined && storeNames.some((name) => name === basename(created)))
+    writeFileSync(join(created, '.gitignore'), '*\n');
+}
+
+/**
  * Makes `<store>/<name>/<timestamp>/` and points `<store>/latest` at it. Returns the absolute path.
  * Throws BadInput.
  */
 export function createRunFolder(store: string, name: string, now: Date): string {
   const parent = resolve(store, name);
   try {
-    mkdirSync(parent, { recursive: true });
+    ignoreNewStore(mkdirSync(parent, { recursive: true }));
     const folder = claim(join(parent, timestamp(now)));
     pointLatest(resolve(store), folder);
     return folder;
@@ -140,7 +151,7 @@ const circumstancesSchema = z.strictObject({
     .optional(),
   /** The version of the installed server. */
   version: z.string().optional(),
-  /** Identifies the code under test. Omitted for built-in algorithms, and by earlier releases. */
+  /** Identifies the code under test. Omitted for built-in algorithms, and if it is unknown. */
   programDigest: z.string().optional(),
   /** The initial members of each node group. */
   groups: z.record(z.string(), z.array(z.string()).readonly()).optional(),
@@ -155,9 +166,9 @@ const circumstancesSchema = z.strictObject({
   /** Simulation: the option `core` of `simulate`; by default `all`. */
   core: z.enum(['all', 'some']).optional(),
   /**
-   * Omitted by earlier releases, whose runs passed without evidence for each invariant and checker.
+   * The run may pass without evidence for each invariant and checker. Only the migration sets it.
    */
-  requiresClaims: z.literal(true).optional(),
+  claimsAreOptional: z.literal(true).optional(),
 });
 /** What `test.json` records about one run besides its test, such as when it started. */
 export type Circumstances = z.infer<typeof circumstancesSchema>;
@@ -169,8 +180,7 @@ export interface RecordedTest {
 
 /** Writes `test.json`: enough to run the test again, and to read what this run recorded. */
 export function writeTest(folder: string, { spec, circumstances }: RecordedTest): void {
-  const run = { ...circumstances, requiresClaims: true };
-  writeWhole(folder, runFiles.spec, documentText({ ...spec, run }));
+  writeWhole(folder, runFiles.spec, documentText({ ...spec, run: circumstances }));
 }
 
 /** Reads `test.json`. Throws BadInput when the folder is not a run folder. */
@@ -191,8 +201,7 @@ export function readTest(folder: string): RecordedTest {
         'those of a campaign at real/<run>/<time>',
     );
   }
-  const value = parseJson(text, file);
-  refuseNewer(value, file);
+  const value = migratedDocument(parseJson(text, file), file);
   const {
     run,
     formatVersion: _format,

@@ -65,7 +65,7 @@ function arrivalsOf(path: string): (offset: number) => number | undefined {
 
 /**
  * Visits the non-empty lines until `visit` returns false. `startMs` is the wall time at time 0 of
- * the run. Where no arrival was recorded, as in runs of older versions, a line has its ISO 8601
+ * the run. Where no arrival was recorded, a line has its ISO 8601
  * timestamp or that of the line before it; without either it is skipped.
  */
 export async function readTimedLines(

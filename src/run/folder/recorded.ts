@@ -11,7 +11,7 @@ import { forEachLine, readHistory, validateHistory } from '#packages/core/histor
 import type { History, Operation } from '#packages/core/history/operation';
 import { quorumLosses } from '#packages/core/metrics/connectivity';
 import type { EpisodeEvidence, TimedCounters } from '#packages/core/metrics/episodes';
-import { faultWindowsOf, playedFaultsOf } from '#packages/core/metrics/fault-windows';
+import { faultWindowsOf, healedSpans, playedFaultsOf } from '#packages/core/metrics/fault-windows';
 import { campaignsOf } from '#packages/core/metrics/leaderships';
 import { type Measured, measure } from '#packages/core/metrics/measure';
 import { readMilestones } from '#packages/core/metrics/milestone-file';
@@ -35,17 +35,20 @@ import { parseSpec } from '../spec/spec.ts';
 import { worldKindOf } from '../spec/worlds.ts';
 import { parseJson, validated } from './document.ts';
 import { type RecordedTest, readTest } from './folder.ts';
-import { upgradeExits } from './former-exits.ts';
+import { migrateHistory } from './migrate/history.ts';
+import { migratedProbe } from './migrate/probes.ts';
 import { unstampedLogs } from './node-logs.ts';
 import { runFiles } from './run-files.ts';
 import { trafficSchema } from './traffic-file.ts';
 import { usageSchema } from './usage-file.ts';
 
+const storedProbe = z.preprocess(migratedProbe, probeSchema);
+
 /** What a run folder holds. */
 export interface Recorded extends RecordedTest {
   readonly folder: string;
   readonly history: History;
-  /** Empty in a run of an earlier release. */
+  /** Empty if the folder has no `probes.jsonl`. */
   readonly probes?: readonly ProbeRecord[];
   /** If omitted, the files in the folder are what the nodes printed. */
   readonly logs?: ReadonlyMap<string, NodeLog>;
@@ -67,12 +70,12 @@ export async function readRecorded(folder: string): Promise<Recorded> {
   const { history, warnings } = read;
   // A malformed history must not get a verdict.
   validateHistory(history, read);
-  upgradeExits(history);
+  migrateHistory(history);
   return {
     ...recorded,
     folder,
     history,
-    probes: await readLines(join(folder, runFiles.probes), probeSchema, (record) => record),
+    probes: await readLines(join(folder, runFiles.probes), storedProbe, (record) => record),
     ...(worldKindOf(recorded.spec).stampsLogs && { logs: unstampedLogs(folder) }),
     warnings: warnings.map((warning) => warning.message),
   };
@@ -82,7 +85,7 @@ function created(spec: RecordedTest['spec']): Workload<unknown> {
   const kind = workloadsOf(spec.system).get(spec.workload);
   if (kind === undefined)
     throw new BadInput(`the test names an unknown workload "${spec.workload}"`);
-  const { workloadOptions, clients: concurrency, consistencyModels, workloadVersion } = spec;
+  const { workloadOptions, clients: concurrency, consistencyModels } = spec;
   const nodes = nodesOf(spec);
   const nodesWithClients = spec.regions?.clients && new Set(nodesOfClients(spec, nodes)).size;
   return kind.create(workloadOptions, {
@@ -90,7 +93,6 @@ function created(spec: RecordedTest['spec']): Workload<unknown> {
     nodes,
     nodesWithClients,
     consistencyModels,
-    workloadVersion,
   });
 }
 
@@ -200,7 +202,12 @@ export async function evidenceWithCauses(recorded: Recorded): Promise<EpisodeEvi
   const simulated = await readLines(join(folder, runFiles.traffic), trafficSchema, (bin) => bin);
   return {
     ...evidence,
-    milestones: { ...traced, leaderships: evidence.leaderships, quorumLosses: losses },
+    milestones: {
+      ...traced,
+      leaderships: evidence.leaderships,
+      quorumLosses: losses,
+      healed: healedSpans(history),
+    },
     traffic: simulated.length > 0 ? simulated : trafficOfSamples(evidence.samples),
   };
 }

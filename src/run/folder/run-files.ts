@@ -15,7 +15,8 @@ export const runFiles = {
   report: 'report.html',
   /** Of a simulated program. */
   events: 'events.jsonl',
-  eventLog: 'events.html',
+  /** A directory that exists only while a program is simulated: see `SpooledList`. */
+  spool: 'spool',
   /** Of a real run in which data directories disappeared. */
   removed: 'removed.json',
   /** Of a run that stalled. */
@@ -23,3 +24,6 @@ export const runFiles = {
   junit: 'junit.xml',
   summary: 'summary.md',
 } as const;
+
+/** The default names of the results directory. The second is for a project that has the first. */
+export const storeNames = ['store', 'dissent-store'] as const;

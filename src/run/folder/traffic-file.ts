@@ -47,11 +47,8 @@ export function trafficWitness(tally: TrafficTally): (event: SimEvent) => void {
 }
 
 /** The messages that end in one write share its bytes equally. */
-function countWrite(
-  tally: TrafficTally,
-  { timeNs, bytes = '', decoded }: LoggedEvent,
-  wireBytes: number | undefined,
-): void {
+function countWrite(tally: TrafficTally, event: LoggedEvent): void {
+  const { timeNs, bytes = '', wireBytes, decoded } = event;
   const size = wireBytes ?? Buffer.byteLength(bytes, 'base64');
   if (decoded === undefined) return tally.sent(timeNs, untyped.undecoded, size);
   if (decoded.length === 0) return tally.sent(timeNs, untyped.framing, size, 0);
@@ -60,20 +57,31 @@ function countWrite(
 }
 
 /**
- * Counts the decoded event log of a simulated program. Only the fsyncs of Dissent's own write-ahead
- * log are attributed: a server may write long after the message that caused it. `wireBytes` has
- * the size of each event's write, where that is more than its bytes.
+ * Counts the decoded event log of a simulated program, in chronological batches. Only the fsyncs of
+ * Dissent's own write-ahead log are attributed: a server may write long after the message that
+ * caused it.
  */
-export function trafficOfLog(
-  events: readonly LoggedEvent[],
-  wireBytes: readonly (number | undefined)[] = [],
-): TrafficTally {
-  const tally = new TrafficTally();
-  const steps: [timeNs: number, count: () => void][] = [];
-  for (const [at, event] of events.entries()) {
+export class LogTraffic {
+  readonly #tally = new TrafficTally();
+  /** The steps that are not counted yet, because events of later batches may precede them. */
+  readonly #steps: [timeNs: number, count: () => void][] = [];
+
+  add(events: readonly LoggedEvent[]): this {
+    for (const event of events) this.#addSteps(event);
+    this.#countUntil(events.at(-1)?.timeNs ?? -Infinity);
+    return this;
+  }
+
+  finish(): TrafficTally {
+    this.#countUntil(Infinity);
+    return this.#tally;
+  }
+
+  #addSteps(event: LoggedEvent): void {
+    const [tally, steps] = [this.#tally, this.#steps];
     const { timeNs, node, kind, change, to, latencyNs, decoded } = event;
     if (kind === 'message' && to !== undefined && event.bytes !== undefined) {
-      steps.push([timeNs, () => countWrite(tally, event, wireBytes[at])]);
+      steps.push([timeNs, () => countWrite(tally, event)]);
       const last = decoded?.at(-1);
       const type = last === undefined || last.isRaw ? untyped.undecoded : last.label;
       if (latencyNs !== undefined)
@@ -83,6 +91,10 @@ export function trafficOfLog(
     else if (change?.kind === 'kill' || change?.kind === 'power-loss')
       steps.push([timeNs, () => tally.crashed(node)]);
   }
-  for (const [, count] of steps.sort(([a], [b]) => a - b)) count();
-  return tally;
+
+  #countUntil(untilNs: number): void {
+    const steps = this.#steps.sort(([a], [b]) => a - b);
+    const due = steps.findLastIndex(([timeNs]) => timeNs <= untilNs) + 1;
+    for (const [, count] of steps.splice(0, due)) count();
+  }
 }

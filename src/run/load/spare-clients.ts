@@ -13,6 +13,7 @@ import type { Context, Generator, Thread } from '#packages/core/generator/genera
 import { emit, pending } from '#packages/core/generator/source';
 import type { Operation } from '#packages/core/history/operation';
 import type { TestSpec } from '../spec/spec.ts';
+import { choosing } from './choosing.ts';
 
 type Load = Pick<TestSpec, 'clients' | 'spareClients' | 'rate' | 'regions'>;
 
@@ -64,27 +65,15 @@ class Headroom {
 /**
  * The same context, whose `someFree` chooses in the lowest tiers among the first `limit` threads.
  */
-function tiered(context: Context, tierSize: number, limit: number): Context {
-  return {
-    timeNs: context.timeNs,
-    random: context.random,
-    concurrency: context.concurrency,
-    threads: context.threads,
-    freeCount: context.freeCount,
-    has: (thread) => context.has(thread),
-    isFree: (thread) => context.isFree(thread),
-    processOf: (thread) => context.processOf(thread),
-    only: (selection) => tiered(context.only(selection), tierSize, limit),
-    someFree(filter) {
-      const free: number[] = [];
-      for (let thread = 0; thread < limit; thread += 1) {
-        if (thread % tierSize === 0 && free.length > 0) break;
-        if (context.isFree(thread) && filter?.(thread) !== false) free.push(thread);
-      }
-      return free.length === 0 ? undefined : free[context.random.below(free.length)];
-    },
-  };
-}
+const tiered = (whole: Context, tierSize: number, limit: number): Context =>
+  choosing(whole, (context, filter) => {
+    const free: number[] = [];
+    for (let thread = 0; thread < limit; thread += 1) {
+      if (thread % tierSize === 0 && free.length > 0) break;
+      if (context.isFree(thread) && filter?.(thread) !== false) free.push(thread);
+    }
+    return free.length === 0 ? undefined : free[context.random.below(free.length)];
+  });
 
 /** Returns the workload itself for a test without spare clients. */
 export function onDemand(workload: Generator, load: Load, servers: number): Generator {

@@ -1,7 +1,11 @@
 /**
- * Confirms the stalls of stepped nodes. A message waits for the next step, so a round trip may
- * outlast a short timeout or lease of a correct node. The test therefore runs again, unchanged
- * until the cluster has stalled and with short steps from then on. A real stall persists.
+ * Confirms that a stall of stepped nodes is real. Each message waits for the next step, so a
+ * request and its response may take longer than a correct node's short timeout or lease. A stalled
+ * test therefore runs again, unchanged until the cluster has stalled and with short steps from then
+ * on. A real stall persists.
+ *
+ * A stall is a liveness failure, and a step is one exchange of inputs and effects with the program,
+ * at fixed intervals of virtual time.
  */
 
 import { hash } from 'node:crypto';
@@ -28,11 +32,11 @@ type RunJob = (job: ProgramJob) => Promise<ProgramRun>;
 /**
  * Short steps begin this many election timeouts into a stall, or in its middle if that is sooner.
  */
-const stalledTimeouts = 15;
+const timeoutsBeforeShortSteps = 15;
 
 const startOf = ({ duringNs }: Finding): number => duringNs?.[0] ?? 0;
 
-/** The earliest first. */
+/** Returns the liveness rules that the run has violated, the earliest violation first. */
 const stallsIn = ({ spec }: ProgramJob, run: ProgramRun): Finding[] =>
   ruleFindings(finishedRun(spec, run))
     .filter(({ valid, rule }) => valid === false && rule !== undefined)
@@ -40,95 +44,104 @@ const stallsIn = ({ spec }: ProgramJob, run: ProgramRun): Finding[] =>
 
 const isStorm = ({ rule }: Finding): boolean => rule === 'traffic-is-bounded';
 
-/** On the clock of the history. */
+/** Returns the time at which the repeat switches to short steps, on the clock of the history. */
 function switchNsOf({ rule, duringNs: [fromNs, untilNs] = [0, 0] }: Finding, waitMs: number) {
-  // The elections before the switch would count against that rule.
+  // This rule needs the switch at the stall's start, since any earlier election would count against
+  // it.
   if (rule === 'calm-leader-stays') return fromNs;
   return Math.ceil(fromNs + Math.min((untilNs - fromNs) / 2, waitMs * 1e6));
 }
 
+/** Returns whether the run has a crash or a safety violation, which short steps must not excuse. */
 async function isUnsafe({ spec }: ProgramJob, run: ProgramRun): Promise<boolean> {
   const options = { by: ['crash', 'invariant', 'checker'], isBrief: true } as const;
   return (await checkRun(finishedRun(spec, run), options)).verdict.kind === 'failed';
 }
 
-const withExcuse = (run: ProgramRun, fromNs: number): ProgramRun => ({
+/**
+ * Records that the run needed short steps from `fromNs` on, so that the report says why its stall
+ * was excused.
+ */
+const withShortStepsNote = (run: ProgramRun, fromNs: number): ProgramRun => ({
   ...run,
   probes:
     run.probes.length === 0 ? [] : run.probes.toSpliced(1, 0, { kind: 'short-steps', fromNs }),
 });
 
-/** Runs a job whose files replace those of a stalled run. */
+/** Runs a job whose files replace those of a stalled run, and deletes that run's thread dump. */
 function runInstead(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
   if (job.files) rmSync(join(job.files.folder, runFiles.threads), { force: true });
   return run(job);
 }
 
-/** The executions whose stall has persisted. A hunt repeats each new failure several times. */
-const persisted = perCommand(() => new Set<string>());
-
 /**
- * By system, seed and rule: the recovery timeout with which a stall has persisted. A test that
- * repeats that stall with a shorter one is a shrinker's candidate, and only its result is
- * confirmed.
+ * The executions whose stall has persisted with short steps. They are remembered because a hunt
+ * repeats each new failure several times.
  */
-const persistedLimits = perCommand(() => new Map<string, number>());
+const confirmedExecutions = perCommand(() => new Set<string>());
 
 /**
- * The same for every host, and for the environment of a traced replay, as long as they
- * do not change the run.
+ * Returns a key that identifies an execution. It omits the host, the environment and the trace
+ * flag, so a replay that differs only in those has the same key, provided that its trace hash is
+ * the same.
  */
 function executionOf(job: ProgramJob, { shortened, traceHash }: ProgramRun): string {
-  // The repeats of an episode get the test as it ran.
+  // The key uses the test with its recorded episode, because later repeats are given that test.
   const spec = shortened ?? job.spec;
   const sim = { ...spec.sim, stepLoop: undefined };
   return hash('sha256', JSON.stringify({ ...spec, env: undefined, trace: false, sim, traceHash }));
 }
 
-async function confirmed(job: ProgramJob, first: ProgramRun, run: RunJob): Promise<ProgramRun> {
+/**
+ * Returns `first`, unless it has a stall that a repeat with short steps ends. It then returns that
+ * repeat.
+ */
+async function confirmStall(job: ProgramJob, first: ProgramRun, run: RunJob): Promise<ProgramRun> {
   const { spec, files } = job;
   const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions) ?? 0;
-  const waitMs = stalledTimeouts * timeoutMs;
-  // Most tests are too short for any limit to expire, which spares them the rules.
+  const waitMs = timeoutsBeforeShortSteps * timeoutMs;
+  // Most tests are too short for any time limit to expire, so their liveness rules need no check
+  // here.
   if (first.endNs < Math.min(spec.recoveryTimeoutMs, waitMs) * 1e6) return first;
-  if (persisted().has(executionOf(job, first))) return first;
+  if (confirmedExecutions().has(executionOf(job, first))) return first;
   const stalls = stallsIn(job, first);
   const [stall] = stalls;
   if (stall === undefined || (await isUnsafe(job, first))) return first;
-  // The repeats take longer than all that has preceded them.
+  // The user is told, because the repeats take longer than everything that preceded them.
   if (job.announcesStall) announceSlowTest({ seed: spec.seed, stall: stall.reason });
-  const key = `${spec.system} ${spec.seed} ${stall.rule}`;
-  const isRepeat = spec.recoveryTimeoutMs < (persistedLimits().get(key) ?? 0);
-  if (isRepeat || stalls.some(isStorm)) return first;
+  if (stalls.some(isStorm)) return first;
   if (stall.duringNs && splitsVotes(first.candidacies, stall.duringNs, timeoutMs)) return first;
   const fromNs = switchNsOf(stall, waitMs);
-  const short = { ...job, shortStepsFromNs: first.originNs + fromNs };
-  const second = await run({ ...short, files: undefined }).catch((error: unknown) => {
-    // Stalled nodes that keep sending may use up the work budget.
+  const shortStepJob = { ...job, shortStepsFromNs: first.originNs + fromNs };
+  const second = await run({ ...shortStepJob, files: undefined }).catch((error: unknown) => {
+    // An undecided repeat confirms the stall: stalled nodes that keep sending may use up the work
+    // budget.
     if (error instanceof Undecided) return first;
     throw error;
   });
   const persists = (one: Finding): boolean =>
     isStorm(one) || startOf(one) <= Math.max(fromNs, startOf(stall));
   if (stallsIn(job, second).some(persists)) {
-    persisted().add(executionOf(job, first));
-    persistedLimits().set(key, spec.recoveryTimeoutMs);
+    confirmedExecutions().add(executionOf(job, first));
     return first;
   }
   if (second.ended === 'aborted' && !(await isUnsafe(job, second))) return first;
-  return withExcuse(files ? await runInstead(short, run) : second, fromNs);
+  return withShortStepsNote(files ? await runInstead(shortStepJob, run) : second, fromNs);
 }
 
 /**
- * Runs a job. If it has long steps and stalls, repeats it with short ones. Returns the first run,
- * unless short steps end its stall. Rejects with SeedFailure if no node reports a leader, and
- * neither faults nor a failure explain that, and no mapping of their messages tells who leads.
+ * Runs a job, and repeats it with short steps if it has long ones and stalls. Returns the first
+ * run, unless short steps end its stall.
+ *
+ * If the nodes report no roles, the job is repeated with roles that are inferred from their
+ * messages, where a mapping allows that. Rejects with SeedFailure if there is still no leader, and
+ * neither faults nor a failure explain that.
  */
 export async function runConfirmingStalls(job: ProgramJob, run: RunJob): Promise<ProgramRun> {
   const { sim } = job.spec;
   const hasLongSteps = sim?.stepLoop !== undefined || (sim?.stepMs ?? 0) > shortStepMs;
   const withShortStart = async (): Promise<ProgramRun> =>
-    withExcuse(await runInstead({ ...job, shortStepsFromNs: 0 }, run), 0);
+    withShortStepsNote(await runInstead({ ...job, shortStepsFromNs: 0 }, run), 0);
   const first = await run(job).catch((error: unknown) => {
     if (hasLongSteps && codeOf(error) === 'no-leader') return undefined;
     throw error;
@@ -137,11 +150,11 @@ export async function runConfirmingStalls(job: ProgramJob, run: RunJob): Promise
   const withRoles = withSentRoles(job, first);
   if (withRoles && !(await isUnsafe(job, first)))
     return runInstead(withRoles, (one) => runConfirmingStalls(one, run));
-  const result = hasLongSteps ? await confirmed(job, first, run) : first;
+  const result = hasLongSteps && !job.trustsStall ? await confirmStall(job, first, run) : first;
   if (!lacksLeader(job, result) || (await isUnsafe(job, result))) return result;
   const hasCampaigned = result.matches?.has(roleEvents.candidate);
-  // Elections that never succeed are a failure of the algorithm.
+  // Elections that never succeed are a failure of the algorithm, not a mistake in the glue.
   if (hasCampaigned && stallsIn(job, result).length > 0) return result;
-  const needsNoRequest = await electsUnprompted(job, run);
-  return needsNoRequest && hasLongSteps && !hasCampaigned ? withShortStart() : result;
+  const electsWithoutRequest = await electsUnprompted(job, run);
+  return electsWithoutRequest && hasLongSteps && !hasCampaigned ? withShortStart() : result;
 }

@@ -1,4 +1,4 @@
-/** Shows where a stepped node does not repeat when it runs as an ordinary process. */
+/** Finds where a stepped node is nondeterministic when it runs as an ordinary process. */
 
 import { plain, shorten } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
@@ -10,7 +10,7 @@ import type { TestSpec } from '../spec/spec.ts';
 
 const shownCharacters = 100;
 
-/** Logs may have real timestamps without affecting the run. */
+/** Filters out log lines, which may have real timestamps without affecting the run. */
 const isEffect = ({ kind }: LoggedEvent): boolean => kind !== 'stdout' && kind !== 'stderr';
 
 const keyOf = (event: LoggedEvent | undefined): string =>
@@ -23,7 +23,7 @@ function describe(event: LoggedEvent | undefined): string {
   return `${node} ${what} at ${(timeNs / 1e9).toFixed(3)} s: ${shorten(text, shownCharacters)}`;
 }
 
-/** Returns the differing field of two messages, if they have the same type and link. */
+/** Describes the first field in which two messages differ, if they have the same type and link. */
 function differingField(one: LoggedEvent, other: LoggedEvent): string | undefined {
   if (one.to === undefined || one.node !== other.node || one.to !== other.to) return undefined;
   const decode = ({ text }: LoggedEvent) => {
@@ -53,7 +53,10 @@ export function differingEffectIn(a: readonly LoggedEvent[], b: readonly LoggedE
   return plain(field ?? `${describe(one)}; in the other run, ${describe(other)}`);
 }
 
-/** Runs the test twice in the step loop. Resolves with undefined if the runs are identical. */
+/**
+ * Runs the test twice in the step loop, and describes the first difference. Resolves with undefined
+ * if the runs are identical.
+ */
 export async function differingEffect(
   test: TestSpec,
   stepLoop: { readonly isolated?: boolean },

@@ -1,7 +1,8 @@
 /**
- * Decides who is to blame for a breach of the node contract. One that occurs in the first steps of
- * a fault-free run is a mistake in the glue. Any other needs a fault or a rare order of events, and
- * remains the node's crash.
+ * Decides who is to blame for a breach of the node contract, such as a malformed effect: the
+ * algorithm, or the glue that connects it to Dissent. A breach that occurs in the first steps of a
+ * fault-free run is a mistake in the glue. Any other breach needs a fault or a rare order of
+ * events, and is reported as a crash of the node.
  */
 
 import { perCommand } from '#packages/core/command-scope';
@@ -16,10 +17,13 @@ import type { CheckedFolder } from '../analyze/analyze.ts';
 import { readRecorded } from '../folder/recorded.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import { calmTestOf } from './calm-test.ts';
+import { faultFreeTestOf } from './fault-free-test.ts';
 
-/** The control lasts long enough for an election and for each kind of operation. */
-const control = { electionTimeouts: 3, operations: 40 };
+/**
+ * The size of the control, the fault-free run that is checked for a breach. It is long enough for
+ * an election and for each kind of operation.
+ */
+const controlSize = { electionTimeouts: 3, operations: 40 };
 
 /** Returns the first breach that a history records, with its time. */
 function breachIn(
@@ -38,14 +42,17 @@ function glueFailure({ system, systemFile = system }: TestSpec, problem: string)
 }
 
 function controlOf(failed: TestSpec): TestSpec {
-  const { operations: _, ...calm } = calmTestOf(failed);
-  const timeoutMs = systems.get(calm.system)?.electionTimeoutMs(calm.systemOptions) ?? 0;
-  const time = (control.electionTimeouts * timeoutMs) / 1000;
-  return { ...calm, time, rate: control.operations / time };
+  const { operations: _, ...faultFree } = faultFreeTestOf(failed);
+  const timeoutMs = systems.get(faultFree.system)?.electionTimeoutMs(faultFree.systemOptions) ?? 0;
+  const time = (controlSize.electionTimeouts * timeoutMs) / 1000;
+  return { ...faultFree, time, rate: controlSize.operations / time };
 }
 
-/** By cluster and workload: the breach of its control. Shrinking repeats a breach many times. */
-const controls = perCommand(() => new Map<string, Promise<string | undefined>>());
+/**
+ * The breach that the control had, if any, for each cluster and workload. It is cached because
+ * shrinking repeats a breach many times.
+ */
+const controlBreaches = perCommand(() => new Map<string, Promise<string | undefined>>());
 
 /** Rejects with GlueFailure if the run has a breach, and a short fault-free run has one too. */
 export async function refuseSimulatedMistake(
@@ -55,9 +62,9 @@ export async function refuseSimulatedMistake(
 ): Promise<void> {
   if (breachIn(history) === undefined) return;
   const key = JSON.stringify([spec.system, spec.systemOptions, spec.nodes, spec.workload]);
-  const problem = await getOrCreate(controls(), key, () =>
+  const problem = await getOrCreate(controlBreaches(), key, () =>
     run({ spec: controlOf(spec), stopsAtCrash: true, shortStepsFromNs: 0 }).then(
-      (calm) => breachIn(calm.history)?.problem,
+      (faultFree) => breachIn(faultFree.history)?.problem,
       (error: unknown) => {
         if (error instanceof Undecided || error instanceof SeedFailure) return undefined;
         throw error;

@@ -1,4 +1,12 @@
-/** One test in the step loop: the usual interpreter, workload and schedule, on its timeline. */
+/**
+ * Runs one test in the step loop, the scheduler that gives stepped nodes their queued inputs at
+ * fixed intervals. The test has the usual interpreter, workload and fault schedule, which run on
+ * the loop's virtual timeline.
+ *
+ * If the test has an episode, that list of actions is its main phase, and the interpreter runs only
+ * the final one. `points` collects the log lines and effects that the run has reached, at which
+ * later tests can aim crashes.
+ */
 
 import { type AssertionLog, isBroken, judgeAssertions, linesSince } from '#checkers/assertions';
 import type { LogEvent } from '#checkers/invariants/log-event';
@@ -21,9 +29,9 @@ import type { LoopCluster, LoopContext } from '../../system-kind/step-loop.ts';
 import type { Timeline } from '../../system-kind/timeline.ts';
 import { RunControl } from '../execute/control.ts';
 import { type Executed, execute } from '../execute/execute.ts';
-import { LatestEvents, limitMsOf, timelineFrom } from '../execute/program-run.ts';
+import { limitMsOf, timelineFrom } from '../execute/program-run.ts';
 import type { OnProgress } from '../execute/running-test.ts';
-import { ProgramFeatures } from '../programs/features.ts';
+import { LatestEvents } from '../programs/event-log.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { eventSummary } from '../programs/protocol-events.ts';
 import type { SlowTest } from '../programs/slow-tests.ts';
@@ -36,17 +44,20 @@ import { PointObserver } from '../triggers/observer.ts';
 import { violationStop, violationWatch } from '../violation-watch.ts';
 
 export interface LoopHost {
-  /** The runtime of the program, unless it is an ordinary process. */
+  /** The simulated runtime in which the program runs. It is omitted for an ordinary process. */
   readonly simulation?: Simulation;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: OnProgress | undefined;
 }
 
-/** After the workload, its pending requests get this many steps. */
+/** When the workload ends, its pending requests get this many steps before they are abandoned. */
 const graceSteps = 4;
 
-/** The phases after the workload poll every few ms, but little changes between two steps. */
-const pollingSlowly = (timeline: Timeline, fromNs: number, stepNs: number): Timeline => ({
+/**
+ * Returns a timeline on which every wait after `fromNs` lasts at least half a step. The phases
+ * after the workload poll every few milliseconds, but little changes between two steps.
+ */
+const withCoarseWaits = (timeline: Timeline, fromNs: number, stepNs: number): Timeline => ({
   ...timeline,
   at: (ns, run) =>
     timeline.at(timeline.nowNs() < fromNs ? ns : Math.max(ns, timeline.nowNs() + stepNs / 2), run),
@@ -65,19 +76,24 @@ export class LoopTest {
     }),
   );
   readonly #ends: NodeEnd[] = [];
-  readonly #logged = new LatestEvents();
+  readonly #logged: LatestEvents;
   readonly #lines = { samples: [] as string[], usage: [] as string[], log: [] as string[] };
   readonly #capture: MessageCapture | undefined;
   readonly #points: PointObserver | undefined;
-  readonly #features: ProgramFeatures | undefined;
   readonly #isViolated: (event: LogEvent) => boolean;
   readonly #cluster: LoopCluster;
   #history: History | undefined;
   #originNs = 0;
   #episode: PlayedEpisode | undefined;
-  /** A node that reports no candidacy has a leader before the test begins. Triggers count it. */
+  /**
+   * An election that preceded the history, which is replayed to the fault triggers. A node that
+   * reports no candidacy already has a leader when the test begins.
+   */
   #firstElection: NodeEvent | undefined;
-  /** Why the test ends as soon as its history has begun. */
+  /**
+   * The reason to stop the test. If it is set before the history has begun, the test stops as soon
+   * as that begins.
+   */
   #stopReason: string | undefined;
 
   constructor(job: ProgramJob, host: LoopHost, create: (context: LoopContext) => LoopCluster) {
@@ -87,11 +103,10 @@ export class LoopTest {
     this.#host = host;
     this.#control = new RunControl(host.signal);
     this.#isViolated = violationWatch(spec);
-    this.#capture = job.files || job.captures ? new MessageCapture() : undefined;
+    this.#logged = new LatestEvents(job.spool);
+    this.#capture =
+      job.files || job.captures ? new MessageCapture(job.spool !== undefined) : undefined;
     this.#points = points || undefined;
-    const isUp = (node: string): boolean => !this.#cluster.down().includes(node);
-    const isOpen = (from: string, to: string): boolean => this.#cluster.isOpen(from, to);
-    this.#features = job.findsFeatures ? new ProgramFeatures({ isUp, isOpen }) : undefined;
     this.#cluster = create({
       spec,
       nodes: nodesOf(spec),
@@ -117,7 +132,7 @@ export class LoopTest {
       onEnd: (end) => this.#onEnd(end),
       onStall: (stall) => this.#onStall(stall),
       onBadInput: (error) => this.#control.fail(error),
-      isStopped: () => this.#stopReason !== undefined || this.#control.signal.aborted,
+      isStopped: () => this.#isStopped(),
     });
   }
 
@@ -125,7 +140,9 @@ export class LoopTest {
     return this.#control.phase === 'recording';
   }
 
-  /** An episode precedes the recording, but is the test's workload. */
+  /**
+   * Whether the episode is running. It precedes the phase `recording`, but is the test's workload.
+   */
   get #isPlaying(): boolean {
     return this.#job.spec.episode !== undefined && this.#episode === undefined;
   }
@@ -134,7 +151,10 @@ export class LoopTest {
     return (this.#timeline.nowNs() - this.#originNs) / 1e6;
   }
 
-  /** Rejects with SeedFailure if the cluster does not start, or its program breaks the contract. */
+  /**
+   * Runs the test. Rejects with SeedFailure if the cluster does not start, or if its program breaks
+   * the contract.
+   */
   async run(): Promise<ProgramRun> {
     using cluster = this.#cluster;
     const { episode } = this.#job.spec;
@@ -170,7 +190,8 @@ export class LoopTest {
 
   async #play(episode: Episode): Promise<PlayedEpisode> {
     const points = this.#points;
-    // The length of an episode is known only at its end.
+    // The time limit is lifted meanwhile, because the length of an episode is known only at its
+    // end.
     if (points) points.spec = { ...points.spec, time: Infinity };
     const played = await this.#cluster.play(episode);
     if (points) points.spec = played.spec;
@@ -211,7 +232,8 @@ export class LoopTest {
     if (first) this.#timeline.at(this.#originNs + 1, () => this.#triggers.emit(first));
     const timeline = timelineFrom(this.#timeline, this.#originNs);
     const world: World = Object.create(system.world, { nowNs: { value: () => timeline.nowNs() } });
-    // Waiting for their timeouts would take a sixth of a short test.
+    // Requests that are pending after the workload are abandoned, since waiting for their timeouts
+    // would take a sixth of a short test's time.
     if (sim?.shortFinalPhase && sim.stepMs) {
       const endNs = this.#originNs + (1000 * time + graceSteps * sim.stepMs) * 1e6;
       this.#timeline.at(endNs, () => this.#cluster.abandonRequests());
@@ -219,7 +241,7 @@ export class LoopTest {
     return {
       environment: 'step-loop',
       system: { ...system, world },
-      timeline: sim?.stepMs ? pollingSlowly(timeline, time * 1e9, sim.stepMs * 1e6) : timeline,
+      timeline: sim?.stepMs ? withCoarseWaits(timeline, time * 1e9, sim.stepMs * 1e6) : timeline,
       clock: timeline,
       liveness: {
         chooseCore: () => {
@@ -235,6 +257,15 @@ export class LoopTest {
     };
   }
 
+  /** The scheduler calls this before each step. */
+  #isStopped(): boolean {
+    if (this.#stopReason !== undefined || this.#control.signal.aborted) return true;
+    const nowNs = this.#timeline.nowNs() - this.#originNs;
+    if (this.#isRecording && nowNs >= (this.#job.endsAtNs ?? Infinity))
+      this.#stop('the stall has repeated itself');
+    return this.#stopReason !== undefined;
+  }
+
   #stop(reason: string): void {
     this.#stopReason ??= reason;
     if (this.#isRecording) this.#timeline.soon(() => this.#control.stop(reason));
@@ -243,14 +274,13 @@ export class LoopTest {
   #onNodeEvent(event: NodeEvent): void {
     if (this.#isPlaying) {
       if (event.source === 'log') this.#points?.line(event.node, event.text, this.#nowMs);
-      return this.#features?.add(event, this.#nowMs);
+      return;
     }
     if (!this.#isRecording) {
       if (event.source === 'event' && event.text === roleEvents.leader) this.#firstElection = event;
       return;
     }
     const ms = this.#nowMs;
-    if (ms < this.#job.spec.time * 1000) this.#features?.add(event, ms);
     if (event.source === 'log') this.#points?.line(event.node, event.text, ms);
     this.#triggers.emit(event);
   }
@@ -258,7 +288,6 @@ export class LoopTest {
   #onEvent(event: LogEvent): void {
     const { node, ev, isSecondary } = event;
     if (!isSecondary) this.#onNodeEvent({ node, source: 'event', text: ev });
-    this.#features?.state.event(event);
     if (this.#isViolated(event)) this.#stop(violationStop);
   }
 
@@ -285,7 +314,8 @@ export class LoopTest {
     const asserted = linesSince(this.#assertions, originNs);
     const broken = asserted.flatMap(({ assertion }) => (isBroken(assertion) ? assertion.id : []));
     this.#hash.number(executed.history.length);
-    // A hunt then notices an assertion that is false only because the nodes share a process.
+    // False assertions are part of the hash, so that a hunt notices one that is false only because
+    // the nodes share a process.
     for (const id of new Set(broken.sort())) this.#hash.json(id);
     return {
       ...executed,
@@ -301,7 +331,7 @@ export class LoopTest {
       counters: cluster.counters(),
       ends: this.#ends.map((end) => ({ ...end, timeNs: Math.max(0, end.timeNs - originNs) })),
       down: cluster.down(),
-      events: this.#logged.since(originNs),
+      ...this.#logged.result(originNs),
       captured: this.#capture,
       logs: this.#logsAs((log) => log.text()),
       logTimesMs: this.#logsAs((log) => log.lineTimesMs(originNs)),
@@ -309,7 +339,6 @@ export class LoopTest {
       isNative: false,
       lineDelays: cluster.system.stalls?.() ?? 0,
       removed: [],
-      ...(this.#features && { features: this.#features.found }),
       ...(points && { occurrences: points.occurrences(executed.faults) }),
     };
   }

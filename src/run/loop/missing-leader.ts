@@ -1,6 +1,7 @@
 /**
- * Rejects stepped nodes that never report a leader. A test may begin without one, because many a
- * Paxos elects it only for a request, so this mistake shows only afterwards.
+ * Rejects stepped nodes that never report a leader. A test may begin without a leader, because many
+ * implementations of Paxos elect one only when a request arrives. So this mistake shows only after
+ * the test.
  */
 
 import { exitCodes, SeedFailure, Undecided } from '#packages/core/errors';
@@ -14,7 +15,7 @@ import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { isLeaderless } from '../spec/build-spec.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { offerIn } from '../triggers/offer.ts';
-import { calmTestOf } from './calm-test.ts';
+import { faultFreeTestOf } from './fault-free-test.ts';
 
 function leaderError({ seed, system, systemFile = system }: TestSpec): SeedFailure {
   const cause = noLeader(systemFile, seed, 'in a whole test');
@@ -24,11 +25,15 @@ function leaderError({ seed, system, systemFile = system }: TestSpec): SeedFailu
 /** Whether the nodes should have a leader, but reported none in a complete run with requests. */
 export const lacksLeader = ({ spec }: ProgramJob, run: ProgramRun): boolean =>
   run.matches?.has(roleEvents.leader) === false &&
+  // The workload has run to its end.
   run.ended === 'exhausted' &&
   !isLeaderless(spec) &&
   run.history.some(({ process }) => process !== 'nemesis');
 
-/** Returns the job with roles from mapped messages, if its nodes have reported none at all. */
+/**
+ * Returns a copy of the job that infers roles from the nodes' messages, if the nodes reported no
+ * role at all and the adapter's mapping of messages shows who leads. Otherwise returns undefined.
+ */
 export function withSentRoles(job: ProgramJob, run: ProgramRun): ProgramJob | undefined {
   const { spec } = job;
   const reportsRoles = Object.values(roleEvents).some((one) => run.matches?.has(one));
@@ -39,21 +44,22 @@ export function withSentRoles(job: ProgramJob, run: ProgramRun): ProgramJob | un
 
 /**
  * Repeats a test that `lacksLeader`, without faults and with short steps. Rejects with SeedFailure
- * if it still does. Otherwise resolves with whether a leader preceded the first request.
+ * if there is still no leader. Otherwise resolves with whether a leader was elected before the
+ * first request.
  */
 export async function electsUnprompted(
   job: ProgramJob,
   run: (job: ProgramJob) => Promise<ProgramRun>,
 ): Promise<boolean> {
-  const spec = calmTestOf(job.spec);
-  const calm = await run({ spec, stopsAtCrash: true, shortStepsFromNs: 0 }).catch(
+  const spec = faultFreeTestOf(job.spec);
+  const faultFree = await run({ spec, stopsAtCrash: true, shortStepsFromNs: 0 }).catch(
     (error: unknown) => {
       if (error instanceof Undecided) return undefined;
       throw error;
     },
   );
-  if (calm === undefined) return false;
-  if (!lacksLeader(job, calm)) return calm.electedNs.some((ns) => ns <= 0);
+  if (faultFree === undefined) return false;
+  if (!lacksLeader(job, faultFree)) return faultFree.electedNs.some((ns) => ns <= 0);
   throw leaderError(spec);
 }
 

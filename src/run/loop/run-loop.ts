@@ -1,4 +1,8 @@
-/** Runs a test of the step loop, with its program as an ordinary process or in a runtime. */
+/**
+ * Runs a test in the step loop, the scheduler that gives stepped nodes their queued inputs at fixed
+ * intervals. The program is either an ordinary process, which is fast, or runs in the simulated
+ * runtime, which also makes its clocks, threads and random numbers deterministic.
+ */
 
 import { BadInput } from '#packages/core/errors';
 import { prepareProcess } from '../../sim/runtime/launch.ts';
@@ -14,7 +18,10 @@ import { type LoopHost, LoopTest } from './loop-test.ts';
 
 const abortPollMs = 200;
 
-/** Returns a listener for the turns of a runtime, whose timers do not follow real time. */
+/**
+ * Returns a listener that reports a slow test. The simulated runtime calls it at each turn, because
+ * timers there do not follow real time.
+ */
 function slowTestReporter(test: LoopTest, host: JobHost): (nowMs: number) => void {
   let startMs: number | undefined;
   let reportedMs = 0;

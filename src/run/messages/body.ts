@@ -1,6 +1,5 @@
 /** An HTTP body, whose parts lie scattered in a stream. */
 
-// A default import: Node 20 lacks zstd, and must load far enough to report that it is too old.
 import zlib from 'node:zlib';
 import { partitionPoint } from '#packages/core/search';
 import { messageBytesMax } from './backlog.ts';

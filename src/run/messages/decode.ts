@@ -16,12 +16,6 @@ import type { Frame } from './frame.ts';
 import { labelled, unnamed } from './naming.ts';
 import { type Stream, streamsOf } from './streams.ts';
 
-export interface DecodedLog {
-  readonly events: readonly LoggedEvent[];
-  /** Why some messages are not decoded. */
-  readonly notes: readonly string[];
-}
-
 export const limitNote = `Only the first ${captureLimits.bytes / 2 ** 20} MiB or ${grouped(captureLimits.writes)} writes between nodes are kept and decoded`;
 
 function schemasOf(
@@ -84,32 +78,69 @@ function* messagesByWrite(
   }
 }
 
-/** Adds to each write in an event log the messages that its captured bytes contain. */
-export async function decodeMessages(
-  events: readonly LoggedEvent[],
-  { writes, isFull }: Captured,
-  format: MessageFormat = {},
-  signal?: AbortSignal,
-): Promise<DecodedLog> {
-  const notes = new Set<string>();
-  const note = (text: string): void => void notes.add(text);
-  if (isFull) note(limitNote);
-  const split = streamsOf(writes, format);
-  const streams = format.decoder ? await applyDecoder(format.decoder, split, note, signal) : split;
-  const schemas = schemasOf(format, note);
-  const byWrite = new Map(streams.values().flatMap((one) => messagesByWrite(one, schemas, note)));
-  const withBytes = ({ write: index = -1, ...event }: LoggedEvent): LoggedEvent => {
-    const write = writes[index];
-    if (write === undefined) return event;
-    const [{ connection, isResponse }, decoded] = [write, byWrite.get(write)];
-    const bytes = Buffer.from(write.bytes).toString('base64');
-    return {
-      ...event,
-      ...(connection && { connection }),
-      ...(isResponse && { isResponse }),
-      bytes,
-      ...(decoded && { decoded }),
+/** The datagram whose bytes are in its event. */
+const datagramIn = ({ node: from, to = '', bytes = '' }: LoggedEvent): CapturedWrite => ({
+  from,
+  to,
+  connection: undefined,
+  isResponse: false,
+  bytes: Buffer.from(bytes, 'base64'),
+  deliveredBytes: 0,
+});
+
+type MessagesByWrite = ReadonlyMap<CapturedWrite, DecodedMessage[]>;
+
+/** Decodes an event log in batches, so that a long one need not be in memory at once. */
+export class LogDecoder {
+  /** Why some messages are not decoded. */
+  readonly notes = new Set<string>();
+  readonly #note = (text: string): void => void this.notes.add(text);
+  readonly #writes: readonly CapturedWrite[];
+  readonly #format: MessageFormat;
+  readonly #signal: AbortSignal | undefined;
+  #program: MessageFormat['decoder'];
+  #schemas: Schemas | undefined;
+  #captured: Promise<MessagesByWrite> | undefined;
+
+  constructor({ writes, isFull }: Captured, format: MessageFormat = {}, signal?: AbortSignal) {
+    [this.#writes, this.#format, this.#signal] = [writes, format, signal];
+    this.#program = format.decoder;
+    if (isFull) this.#note(limitNote);
+  }
+
+  /** Adds to each write among the events its bytes, and the messages that they contain. */
+  async decode(events: readonly LoggedEvent[]): Promise<LoggedEvent[]> {
+    this.#captured ??= this.#messagesIn(this.#writes);
+    const captured = await this.#captured;
+    const datagrams = events.map((one) => (one.bytes === undefined ? undefined : datagramIn(one)));
+    const logged = await this.#messagesIn(datagrams.filter((one) => one !== undefined));
+    return events.map(({ write: index = -1, ...event }, at) => {
+      const write = datagrams[at] ?? this.#writes[index];
+      if (write === undefined) return event;
+      const { connection, isResponse } = write;
+      const decoded = logged.get(write) ?? captured.get(write);
+      return {
+        ...event,
+        ...(connection && { connection }),
+        ...(isResponse && { isResponse }),
+        bytes: event.bytes ?? Buffer.from(write.bytes).toString('base64'),
+        ...(decoded && { decoded }),
+      };
+    });
+  }
+
+  async #messagesIn(writes: readonly CapturedWrite[]): Promise<MessagesByWrite> {
+    if (writes.length === 0) return new Map();
+    const split = streamsOf(writes, this.#format);
+    // A decoder that has failed or hung once would do so for every batch.
+    const blame = (text: string): void => {
+      this.#program = undefined;
+      this.#note(text);
     };
-  };
-  return { events: events.map(withBytes), notes: [...notes] };
+    const program = this.#program;
+    const streams = program ? await applyDecoder(program, split, blame, this.#signal) : split;
+    this.#schemas ??= schemasOf(this.#format, this.#note);
+    const schemas = this.#schemas;
+    return new Map(streams.values().flatMap((one) => messagesByWrite(one, schemas, this.#note)));
+  }
 }

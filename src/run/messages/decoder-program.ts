@@ -66,8 +66,10 @@ function withMessage(frame: Frame, message: unknown): Frame {
 export const withLine = (frame: Frame, line: string): Frame =>
   withMessage(frame, line === 'null' ? '' : (parseJson(line) ?? line));
 
-/** Undefined if the line does not describe the stream. */
-function framesIn(bytes: Buffer, line: string): Frame[] | undefined {
+/**
+ * Returns the frames that a decoder's line lists, or undefined if it does not describe the stream.
+ */
+export function framesIn(bytes: Buffer, line: string): Frame[] | undefined {
   let end = 0;
   const frames = streamOutput.safeParse(parseJson(line)).data?.map(({ length, message }) => {
     end += length;

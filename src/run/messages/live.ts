@@ -12,6 +12,7 @@ import { messageBytesMax } from './backlog.ts';
 import { contentOf, type Schemas } from './content.ts';
 import { type Direction, inputOf, withLine } from './decoder-program.ts';
 import type { DecoderSession } from './decoder-session.ts';
+import { DecoderSplitter } from './decoder-splitter.ts';
 import type { Decoded, Frame, Splitter } from './frame.ts';
 import { startsGob } from './gob/frames.ts';
 import { isUnfinishedMsgpack } from './msgpack.ts';
@@ -20,6 +21,7 @@ import { Pairing } from './pairing.ts';
 import { cachingRepeats } from './repeats.ts';
 import { mayBecomeHttp, splittersFor } from './streams.ts';
 import { hasFieldNames } from './values.ts';
+import { WholeConnections } from './whole-connections.ts';
 
 export interface LiveFormat extends Schemas {
   readonly decoder?: DecoderSession | undefined;
@@ -52,6 +54,7 @@ const causes = {
   tls: 'encrypted with TLS',
   unknown: 'in an unknown format',
   doubtful: 'cut short by a crash or a pause, or in an unknown format',
+  unended: 'read before the end of its connection, despite `framing: connection`',
   noProto: 'gRPC that `proto` does not describe',
   text: 'decoded as text, but mappings need a decoder that prints JSON',
   long: `in a message of over ${messageBytesMax / 2 ** 20} MiB`,
@@ -89,6 +92,9 @@ export class LiveDecoder {
   readonly #connections = new WeakMap<object, Connection>();
   readonly #stuck = new Set<Progress>();
   readonly #undecoded = new Set<string>();
+  readonly onWrite: WriteListener;
+  /** Defined if the end of a connection delimits its message. Call it when a sender shuts down. */
+  readonly onEnd: ((dialler: object, isResponse: boolean) => void) | undefined;
 
   constructor(format: LiveFormat, sink: MessageSink) {
     this.#format = {
@@ -96,6 +102,15 @@ export class LiveDecoder {
       decodeGrpc: format.decodeGrpc && cachingRepeats(format.decodeGrpc),
     };
     this.#sink = sink;
+    const whole =
+      format.framing === 'connection'
+        ? new WholeConnections(this.#onWrite, (direction) => {
+            this.#undecoded.add(causes.unended);
+            this.#sendUndecoded(direction, causes.unended);
+          })
+        : undefined;
+    this.onWrite = whole?.onWrite ?? this.#onWrite;
+    this.onEnd = whole?.onEnd.bind(whole);
   }
 
   /** Each continues "some traffic is". */
@@ -103,14 +118,14 @@ export class LiveDecoder {
     return [...new Set([...this.#undecoded, ...(this.#stuck.size > 0 ? [causes.unknown] : [])])];
   }
 
-  readonly onWrite: WriteListener = ({ from, to }, written, dialler, isResponse = false) => {
+  readonly #onWrite: WriteListener = ({ from, to }, written, dialler, isResponse = false) => {
     // The receiver may change its buffer.
     const bytes = Buffer.from(written);
     const connection = dialler && this.#connectionOf(dialler);
-    const frames = connection
-      ? this.#split(connection, bytes, isResponse)
-      : [{ end: bytes.length, payload: bytes }];
     const direction = { from, to, isResponse };
+    const frames = connection
+      ? this.#split(connection, bytes, direction)
+      : [{ end: bytes.length, payload: bytes }];
     const inFlight: Receipt[] = [];
     for (const frame of frames) {
       for (const receipt of this.#send(frame, direction, connection?.pairing)) {
@@ -199,11 +214,12 @@ export class LiveDecoder {
     return created;
   }
 
-  #split(connection: Connection, bytes: Buffer, isResponse: boolean): Frame[] {
+  #split(connection: Connection, bytes: Buffer, direction: Direction): Frame[] {
+    const { isResponse } = direction;
     const side = isResponse ? 1 : 0;
     const waiting = isResponse ? connection.greeting : connection.opening;
     waiting.push(bytes);
-    connection.splitters ??= this.#recognize(connection);
+    connection.splitters ??= this.#recognize(connection, direction);
     if (connection.splitters === undefined) return [];
     const chunks = waiting.splice(0);
     const [splitter, progress] = [connection.splitters[side], connection.progress[side]];
@@ -216,13 +232,28 @@ export class LiveDecoder {
     return frames;
   }
 
-  #recognize({ opening, greeting, progress }: Connection): Connection['splitters'] {
+  #recognize(
+    { opening, greeting, progress }: Connection,
+    direction: Direction,
+  ): Connection['splitters'] {
     const [sent, received] = [Buffer.concat(opening), Buffer.concat(greeting)];
     if (mayBecomeHttp(sent) && received.length < unknownBytes.least) return undefined;
-    if (!isTls(sent)) return splittersFor(sent, received, this.#format).splitters;
+    if (!isTls(sent)) return this.#splittersFor(sent, received, direction);
     this.#undecoded.add(causes.tls);
     for (const side of progress) side.abandoned = causes.tls;
     return [];
+  }
+
+  /** `direction` is that of any write on the connection. */
+  #splittersFor(sent: Buffer, received: Buffer, direction: Direction): Splitter[] {
+    const { splitters, isUnframed } = splittersFor(sent, received, this.#format);
+    const { decoder } = this.#format;
+    if (!isUnframed || decoder === undefined) return splitters;
+    const reverse = { from: direction.to, to: direction.from, isResponse: !direction.isResponse };
+    const sides = direction.isResponse ? [reverse, direction] : [direction, reverse];
+    return splitters.map(
+      (one, side) => new DecoderSplitter(one, decoder, sides[side] as Direction),
+    );
   }
 
   #advance(splitter: Splitter, progress: Progress, chunk: Buffer): Frame[] {

@@ -4,7 +4,7 @@
 
 import { messageLabel } from '#reports/trace/event-log';
 import { isText } from '#reports/trace/message-text';
-import { type Framing, framings } from '../../system-kind/message-format.ts';
+import { type DeclaredFraming, type Framing, framings } from '../../system-kind/message-format.ts';
 import { type Decoded, type Frame, type ReadFrame, readFrames } from './frame.ts';
 import { gobPayloads, gobReader } from './gob/frames.ts';
 import { jsonAt } from './json.ts';
@@ -36,13 +36,16 @@ function prefixed(framing: Framing, extraBytes = 0): ReadFrame {
 }
 
 /**
- * Returns a reader for frames with the declared length prefix. Leaves the payloads to the adapter's
+ * Returns a reader for frames with the declared framing. Leaves the payloads to the adapter's
  * schemas, except for gob, whose types are sent only once.
  */
-export function declaredReader(framing: Framing): ReadFrame {
+export function declaredReader(framing: DeclaredFraming): ReadFrame {
   const gobIn = gobPayloads();
   return (bytes, at) => {
-    const frame = prefixedAt(bytes, at, framing);
+    const frame =
+      framing === 'connection'
+        ? { end: bytes.length, payload: bytes.subarray(at) }
+        : prefixedAt(bytes, at, framing);
     return frame && { ...frame, ...gobIn(frame.payload) };
   };
 }

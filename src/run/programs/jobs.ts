@@ -22,14 +22,22 @@ export interface ProgramJob {
   readonly endsEarly?: boolean | undefined;
   /** Stepped nodes: announces a stall before it is confirmed. */
   readonly announcesStall?: boolean | undefined;
+  /** Stepped nodes: does not confirm a stall, because the caller confirms only its final test. */
+  readonly trustsStall?: boolean | undefined;
+  /** Step loop: aborts the run at this time of the history. It is for the repeat of a stall. */
+  readonly endsAtNs?: number | undefined;
   /** Aborts the run once its final phase has begun. */
   readonly skipsFinalPhase?: boolean | undefined;
   /** Keeps the event log. Has no effect on the run. */
   readonly logsEvents?: boolean;
+  /**
+   * A directory to which a long run moves its events and logs. The event log is then returned as
+   * `spooledEvents`, with the bytes of datagrams, instead of as `events`, and can be read until the
+   * caller removes the directory. Has no effect on the run.
+   */
+  readonly spool?: string | undefined;
   /** Collects `captured` even without `files`. Has no effect on the run. */
   readonly captures?: boolean | undefined;
-  /** Collects `features`. Has no effect on the run. */
-  readonly findsFeatures?: boolean | undefined;
   /** Collects `sightings`. Has no effect on the run. */
   readonly findsPoints?: boolean | undefined;
   /** Collects `source`. Has no effect on the run. */

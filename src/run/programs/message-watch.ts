@@ -51,6 +51,8 @@ export async function loadMessageWatch(
     (sink) => {
       const decoder = new LiveDecoder(format, sink);
       network.onWrite = (...write) => outside(() => decoder.onWrite(...write));
+      const { onEnd } = decoder;
+      network.onShutdown = onEnd && ((...end) => outside(() => onEnd(...end)));
       return () => decoder.undecoded();
     };
 }

@@ -42,9 +42,7 @@ import { violationStop, violationWatch } from '../violation-watch.ts';
 import { PlanAmendments } from './branching/amendments.ts';
 import { AnomalyWatch } from './branching/anomaly-watch.ts';
 import { type BranchPoint, watchesDisks, watchesNodes } from './branching/prefix.ts';
-import type { Topology } from './cluster-state.ts';
 import { DiskCalls } from './disk-calls.ts';
-import { ProgramFeatures } from './features.ts';
 import { type ProgramJob, type ProgramRun, startCrashRemark } from './jobs.ts';
 import { withLeaderPolls } from './leader-polls.ts';
 import { largestShares } from './shares.ts';
@@ -74,7 +72,6 @@ export class ProgramTest {
   readonly samples: string[] = [];
   readonly usage: string[] = [];
   readonly log: string[] = [];
-  readonly features: ProgramFeatures | undefined;
   readonly lines: LineCoverage | undefined;
   readonly points: PointObserver | undefined;
   /** Time 0 of the history on the simulation's timeline. */
@@ -100,7 +97,6 @@ export class ProgramTest {
   readonly #ballots = new Map<string, string | undefined>();
   readonly #activity = new SuspicionObserver();
   #history: History | undefined;
-  #nodes: SimulatedSystem['nodes'] = [];
   /** Where the run was cut off. What the harness then saw of frozen nodes is no evidence. */
   #cut: { readonly records: number; readonly atNs: number } | undefined;
 
@@ -131,7 +127,6 @@ export class ProgramTest {
     simulation.onUnsupportedCall = (process, call) => calls.record(this.#control, process, call);
     if (job.stopsAtCrash) simulation.onPanic = () => this.#onPanic();
     this.#offer = offerIn({ ...job.spec, world: 'sim' });
-    this.features = job.findsFeatures ? new ProgramFeatures(this.#topology()) : undefined;
     this.lines = job.coversLines ? new LineCoverage(simulation) : undefined;
     this.points = job.findsPoints ? new PointObserver(job.spec) : undefined;
     if (job.findsPoints) simulation.network.onSend = (node) => this.#note(node, 'send');
@@ -174,7 +169,8 @@ export class ProgramTest {
       options: spec.systemOptions,
       ...clients(),
       onServing: () => {
-        this.#branches({ kind: 'start', timeNs: this.#simulation.timeline.nowNs() });
+        const timeNs = this.#simulation.timeline.nowNs();
+        if (!this.#hasCrashedInFormation) this.#branches({ kind: 'start', timeNs });
         this.#endStart();
         return clients();
       },
@@ -184,6 +180,7 @@ export class ProgramTest {
       signal: this.#control.signal,
       print: files && ((what, text) => this.#host.print(`${what}: ${plainLines(text)}\n`)),
       shortStepsFromNs: this.#job.shortStepsFromNs,
+      maxPollMs: spec.sim?.maxPollMs,
       inferred: spec.inferred,
       followsEvents: spec.sim?.followsEvents === true,
       onEvent: (event) => this.#onProtocolEvent(event),
@@ -199,7 +196,7 @@ export class ProgramTest {
     const environment: Environment = {
       system,
       control: this.#control,
-      hasFailed: () => this.#hasFailed,
+      hasFailed: () => this.#hasFailed || this.#hasCrashedInFormation,
       open: ({ spec, history }) => {
         this.#anomalies = new AnomalyWatch(spec, history, this.#electionTimeoutMs);
         return this.#open(system, history);
@@ -314,7 +311,6 @@ export class ProgramTest {
     if (sparesSetUp(this.#job.spec.schedule)) await system.world.disks.settle?.();
     this.originNs = this.#simulation.timeline.nowNs();
     this.#history = history;
-    this.#nodes = system.nodes;
     this.#budget.startHistory({ system, history, originNs: this.originNs });
     const { sim } = this.#job.spec;
     this.#simulation.stallsUntilNs = this.#workloadEndNs;
@@ -377,13 +373,6 @@ export class ProgramTest {
     return (on, ...rest) => (on.before ? calls.watch : watch)(on, ...rest);
   }
 
-  #topology(): Topology {
-    return {
-      isUp: (node) => this.#nodes.some(({ id, isDown }) => id === node && !isDown),
-      isOpen: (from, to) => this.#simulation.network.existingLink(from, to)?.isOpen ?? true,
-    };
-  }
-
   #note(node: string, activity: Activity): void {
     if (this.points && this.#control.phase === 'recording')
       this.#activity.add(node, activity, this.#simulation.timeline.nowNs() - this.originNs);
@@ -397,7 +386,6 @@ export class ProgramTest {
     if (this.#control.phase !== 'recording') return;
     const { timeline } = this.#simulation;
     const ms = (timeline.nowNs() - this.originNs) / 1e6;
-    if (ms < this.#job.spec.time * 1000) this.features?.add(event, ms);
     if (event.source === 'log') this.points?.line(event.node, event.text, ms);
     if (event.source === 'disk') this.#note(event.node, event.text === 'fsync' ? 'fsync' : 'write');
     this.#triggers.emit(event);
@@ -411,7 +399,6 @@ export class ProgramTest {
       if (this.#offer?.names.includes(event.ev)) this.#onNodeEvent(step);
       else this.#triggers.emit(step);
     }
-    this.features?.state.event(event);
     this.#check(event);
   }
 
@@ -424,6 +411,11 @@ export class ProgramTest {
 
   get #hasFailed(): boolean {
     return this.#hasViolation || this.#budget.hasStartStorm;
+  }
+
+  /** Such a cluster may be incomplete, so whatever its clients saw would be no evidence. */
+  get #hasCrashedInFormation(): boolean {
+    return this.#ends.some(({ isInFormation }) => isInFormation);
   }
 
   /** A server must finish its start before its run can be checked. Stepped nodes need not. */
@@ -453,7 +445,7 @@ export class ProgramTest {
   }
 
   #onEnd(end: NodeEnd): void {
-    const { node, error, cause, isForGood, timeNs, logLines } = end;
+    const { node, error, cause, isForGood, timeNs, logLines, isInFormation } = end;
     this.#ends.push(end);
     const f = cause === 'system' ? 'node-exit' : isForGood ? 'node-lost' : 'node-stopped';
     this.#control.remark({
@@ -461,6 +453,7 @@ export class ProgramTest {
       f,
       node,
       error,
+      ...(isInFormation && { value: { isInFormation } }),
       ...(logLines && { value: { logLines } }),
     });
     if (this.#control.phase === 'recording') this.#stopAfterCrash();
@@ -481,7 +474,7 @@ export class ProgramTest {
     const { stopsAtCrash, spec } = this.#job;
     const stops = stopsAtCrash || systems.get(spec.system)?.endsWithNode === true;
     const hasCrashed = this.#ends.some(({ cause }) => cause === 'system');
-    if (stops && hasCrashed) this.#control.stop('a node crashed');
+    if ((stops && hasCrashed) || this.#hasCrashedInFormation) this.#control.stop('a node crashed');
   }
 }
 

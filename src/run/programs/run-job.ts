@@ -20,7 +20,7 @@ import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import { systems } from '../../systems/index.ts';
 import type { Executed } from '../execute/execute.ts';
 import { trafficRemark } from '../execute/meters/link-traffic.ts';
-import { LatestEvents, limitMsOf } from '../execute/program-run.ts';
+import { limitMsOf } from '../execute/program-run.ts';
 import { runLoopInRuntime } from '../loop/run-loop.ts';
 import { unsupportedRemark } from '../rules/unsupported-calls.ts';
 import { fittedTest, supportedBy } from '../spec/abilities.ts';
@@ -30,6 +30,7 @@ import { registerSystemFile } from '../spec/system-files.ts';
 import { valueTypesOf } from '../spec/value-types.ts';
 import { offerIn } from '../triggers/offer.ts';
 import { startOptionsOf } from './branching/prefix.ts';
+import { LatestEvents } from './event-log.ts';
 import { hostInputsOf } from './host-inputs.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { loadMessageWatch } from './message-watch.ts';
@@ -88,7 +89,7 @@ function summary(
   const { timeline, hash } = simulation;
   const traffic = system.traffic();
   const fsyncs = system.nodes.reduce((sum, { disk }) => sum + disk.fsyncs, 0);
-  // Without error texts, which may contain paths, and without the remarks that older repros lack.
+  // The hash omits error texts, which may contain paths, and remarks that only summarize the run.
   hash.json(
     history
       .filter(({ f }) => f !== trafficRemark && f !== unsupportedRemark)
@@ -139,7 +140,8 @@ async function supportedWorkloads({ spec, values }: ProgramJob, system: Simulate
   return { supported: supportedBy(kind, system, types) };
 }
 
-const simulationOptionsOf = ({ spec }: ProgramJob) => ({
+const simulationOptionsOf = ({ spec, spool }: ProgramJob) => ({
+  spool,
   seed: spec.startSeed ?? spec.seed,
   environment: startOptionsOf(spec),
   halfOpen: spec.halfOpen,
@@ -181,13 +183,13 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
 
 async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCalls) {
   const startSystem = await loadTest(job, host.print);
-  const logged = new LatestEvents();
+  const logged = new LatestEvents(job.spool);
   const options = { ...simulationOptionsOf(job), onEvent: job.logsEvents ? logged.add : undefined };
   const { run, test, system, simulation } = await host.runSimulation(
     options,
     async (simulation) => {
       if ((job.files || job.captures) && !job.spec.openLoop)
-        simulation.network.capture = new MessageCapture();
+        simulation.network.capture = new MessageCapture(job.spool !== undefined);
       const test = new ProgramTest(job, host, simulation, calls);
       const system = await test.start(startSystem).catch(failSeed);
       const cost = job.isTrial && { startCpuMs: outside(programsCpuMs) };
@@ -221,17 +223,15 @@ async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCal
     system.writeFiles(job.files.folder, test.originNs);
   }
   const inputs = hostInputsOf(simulation);
-  const features = test.features?.found;
   const { assertions, ...rest } = run;
   return {
     ...rest,
     ...(assertions.length > 0 && { assertions: judgeAssertions(assertions, run.history) }),
-    events: logged.since(test.originNs),
+    ...logged.result(test.originNs),
     captured: simulation.network.capture,
     logs: logsOf(system, (log) => log.text()),
     logTimesMs: logsOf(system, (log) => log.lineTimesMs(test.originNs)),
     ...(inputs && { host: inputs }),
-    ...(features && { features }),
     ...(test.lines && { source: test.lines.result() }),
     ...pointsIn(test, run),
   };

@@ -11,13 +11,18 @@ import { modeOf } from '#packages/core/stepped-modes';
 import { show } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { programSimulatorOf, systems } from '../../systems/index.ts';
-import { withJobSignal } from '../execute/job-signal.ts';
+import { isInJob, withJobSignal } from '../execute/job-signal.ts';
+import { eventBatches } from './event-log.ts';
 import { hostDifferences } from './host-differences.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { sharedWorker } from './shared-worker.ts';
 import { type Observers, SimWorker, type WorkerOptions } from './worker.ts';
 
+/** A worker thread keeps them for as long as it lives, which may be for several hunts. */
+const idleOfThread: SimWorker[] = [];
+
 const idleWorkers = perCommand(() => {
+  if (!isMainThread) return idleOfThread;
   const idle: SimWorker[] = [];
   afterCommand(() => {
     for (const worker of idle) worker[Symbol.dispose]();
@@ -79,11 +84,28 @@ async function withSteppedRuns(
 export const runFresh = (job: ProgramJob, observers: Observers): Promise<ProgramRun> =>
   withSteppedRuns(job, (one) => runInNewProcess(one, withJobSignal(observers)));
 
+/**
+ * Whether the job is a recorded test whose memory matters more than the start of a worker. It gets
+ * a worker of its own, which ends before the analysis begins.
+ */
+const isLong = ({ spec, spool }: ProgramJob): boolean => spool !== undefined && spec.time >= 60;
+
+/**
+ * V8 would otherwise let the heap grow to four times its live objects between collections, and the
+ * young generation to about 200 MB. Incremental marking keeps the garbage that arises meanwhile,
+ * which doubles the heap on a busy host.
+ */
+const frugalFlags = [
+  '--heap-growing-percent=30',
+  '--max-semi-space-size=16',
+  '--no-incremental-marking',
+];
+
 async function runInNewProcess(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
   if (runsHere(job)) return runHere({ ...job, reusesProcess: false }, observers);
   const shared = sharedWorker();
   if (shared !== undefined) return shared.run(job, observers);
-  using worker = new SimWorker({ isShortLived: true });
+  using worker = new SimWorker({ isShortLived: true, v8Flags: isLong(job) ? frugalFlags : [] });
   return (await worker.run(job, observers)) as ProgramRun;
 }
 
@@ -124,9 +146,10 @@ async function runOnce(job: ProgramJob, options: Observers & WorkerOptions): Pro
   if (runsHere(job)) return runHere(job, options);
   const shared = sharedWorker();
   if (shared !== undefined) return shared.run(job, options);
+  if (isLong(job)) return runInNewProcess(job, options);
   const idle = idleWorkers();
-  // Hunts, shrinking and replay suites run their many tests from worker threads.
-  const worker = idle.pop() ?? new SimWorker({ isShortLived: isMainThread });
+  // Hunts, shrinking and replay suites run their many tests as jobs.
+  const worker = idle.pop() ?? new SimWorker({ isShortLived: isMainThread && !isInJob() });
   let run: ProgramRun | undefined;
   try {
     if (worker.isAlive && worker.cwd === process.cwd()) run = await worker.run(job, options);
@@ -138,15 +161,24 @@ async function runOnce(job: ProgramJob, options: Observers & WorkerOptions): Pro
   return run ?? runOnce(job, options);
 }
 
+/** Yields a run's messages without their bytes, which only one of two runs may have captured. */
+function* messagesOf(run: ProgramRun): Generator<LoggedEvent, undefined> {
+  for (const batch of eventBatches(run)) {
+    for (const { write: _write, bytes: _bytes, wireBytes: _size, ...event } of batch)
+      if (event.kind === 'message') yield event;
+  }
+}
+
 function firstDifference(a: ProgramRun, b: ProgramRun): string {
-  // Only one of the runs may have captured its writes.
-  const messages = ({ events }: ProgramRun) =>
-    events.flatMap((event) => (event.kind === 'message' ? { ...event, write: 0 } : []));
-  const [first, second] = [messages(a), messages(b)];
-  const at = first.findIndex((event, i) => !isDeepStrictEqual(event, second[i]));
-  if (at === -1) return 'They differ in what is written to disk, or in the results of operations.';
-  const [one, other] = [first[at], second[at]];
-  const common = one?.text.split('').findIndex((letter, i) => letter !== other?.text[i]) ?? 0;
+  const second = messagesOf(b);
+  let other: LoggedEvent | undefined;
+  const one = messagesOf(a).find((event) => {
+    other = second.next().value;
+    return !isDeepStrictEqual(event, other);
+  });
+  if (one === undefined)
+    return 'They differ in what is written to disk, or in the results of operations.';
+  const common = one.text.split('').findIndex((letter, i) => letter !== other?.text[i]) ?? 0;
   const describe = (event: LoggedEvent | undefined): string =>
     event === undefined
       ? 'nothing'
@@ -180,7 +212,13 @@ export async function runProgramTwice(
       throw error;
     },
   );
-  const again = run.traceHash === known?.traceHash ? run : await (checking ?? check());
+  // An interruption may end the repetition before its cluster has started.
+  const unlessStopped = (error: unknown): ProgramRun => {
+    if (signal?.aborted) return run;
+    throw error;
+  };
+  const again =
+    run.traceHash === known?.traceHash ? run : await (checking ?? check()).catch(unlessStopped);
   if (signal?.aborted) return run;
   if (run.traceHash === again.traceHash) {
     noteExecution(job.spec, run.traceHash, true);

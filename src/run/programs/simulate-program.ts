@@ -7,7 +7,6 @@ import { adapterOf, programSimulatorOf, systems } from '../../systems/index.ts';
 import type { SimulateOptions } from '../execute/simulate.ts';
 import type { SimulatedRun } from '../execute/simulated-run.ts';
 import { supportedBy } from '../spec/abilities.ts';
-import { migrated } from '../spec/migrate.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
 import { runFresh, runProgram, runProgramTwice } from './run-program.ts';
@@ -17,31 +16,33 @@ export async function simulateProgram(
   spec: TestSpec,
   options: SimulateOptions,
 ): Promise<SimulatedRun> {
-  const { core, files, isVerified, features, findsPoints, captures } = options;
-  const mayShare = options.usesCheckpoints && !isVerified && !files;
+  const { core, files, isVerified, isFresh, findsPoints, captures } = options;
+  const mayShare = options.usesCheckpoints && !isVerified && !isFresh && !files;
   const job = {
-    spec: migrated(spec),
+    spec,
     stopsAtCrash: core === 'some',
     files,
     logsEvents: files !== undefined,
+    spool: options.spool,
     captures,
     ...(captures && !files && { purpose: 'inference' as const }),
-    findsFeatures: features,
     coversLines: options.coversLines,
     findsPoints,
     usesCheckpoints: mayShare && !captures && !programSimulatorOf(spec.system)?.isCheap,
     reusesProcess: mayShare,
     endsEarly: options.endsEarly,
     announcesStall: options.announcesStall,
+    trustsStall: options.trustsStall,
     skipsFinalPhase: options.skipsFinalPhase,
   };
-  return (isVerified ? runProgramTwice : runProgram)(job, options);
+  if (isVerified) return runProgramTwice(job, options);
+  return (isFresh ? runFresh : runProgram)(job, options);
 }
 
 /**
- * Simulates a hunt's first test, and returns its trace hash. `isFresh`: it runs in a new process,
- * which then ends. Otherwise it saves a shared start for the next tests. It is never a branch,
- * because a worker's first job saves nothing.
+ * Repeats a hunt's test from its start, and returns its trace hash. `isFresh`: it runs in a new
+ * process, which then ends. Otherwise it saves a shared start for the next tests, and must be the
+ * worker's second test: the first saves no checkpoint, so this one cannot be a branch.
  */
 export async function traceHashOf(
   spec: TestSpec,
@@ -49,17 +50,15 @@ export async function traceHashOf(
     isFresh,
     endsEarly,
     findsPoints,
-    features,
-  }: Pick<SimulateOptions, 'findsPoints' | 'features' | 'endsEarly'> & {
+  }: Pick<SimulateOptions, 'findsPoints' | 'endsEarly'> & {
     readonly isFresh: boolean;
   },
 ): Promise<string> {
   const saving = spec.startSeed !== undefined && {
     usesCheckpoints: true,
-    findsFeatures: features,
     savesOnlyStart: true,
   };
-  const job = { spec: migrated(spec), stopsAtCrash: true, findsPoints, endsEarly, ...saving };
+  const job = { spec, stopsAtCrash: true, findsPoints, endsEarly, ...saving };
   const run = isFresh ? runFresh : runProgram;
   return (await run({ ...job, purpose: 'repetition' }, {})).traceHash;
 }

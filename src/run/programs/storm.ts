@@ -3,6 +3,7 @@
  * served, and more than catching up explains, while hardly any operation succeeds.
  */
 
+import { sum } from '#packages/core/sum';
 import { stallTimeouts } from '../../system-kind/stall.ts';
 import type { Outage } from './slow-tests.ts';
 
@@ -64,7 +65,7 @@ const outageTimeouts = 5;
 /** A correct node campaigns at most once per election timeout. Polled roles miss many campaigns. */
 const electionStorm = { candidacies: 50, timesExpected: 2 };
 
-const stepsOf = ({ steps }: Reading): number => steps.values().reduce((a, b) => a + b, 0);
+const stepsOf = ({ steps }: Reading): number => sum(steps.values());
 
 export class StormDetector {
   /** Whether the latest window had unusually many messages. */

@@ -11,8 +11,8 @@ import { type SimulatedSystem, steppedMachine } from '../../system-kind/simulate
 import { runFiles } from '../folder/run-files.ts';
 
 interface Recording {
-  /** By node. */
-  readonly logs: ReadonlyMap<string, string>;
+  /** The parts of each node's log. */
+  readonly logs: ReadonlyMap<string, Iterable<string>>;
   readonly samples: readonly string[];
   readonly usage: readonly string[];
   readonly log: readonly string[];
@@ -60,9 +60,14 @@ export function writeWorkerFiles(
   writeNodeLogs(folder, logs);
 }
 
-export function writeNodeLogs(folder: string, logs: Iterable<readonly [string, string]>): void {
-  for (const [node, text] of logs) {
+export function writeNodeLogs(
+  folder: string,
+  logs: Iterable<readonly [string, Iterable<string>]>,
+): void {
+  for (const [node, parts] of logs) {
+    const file = join(folder, 'nodes', node, 'log');
     mkdirSync(join(folder, 'nodes', node), { recursive: true });
-    writeFileSync(join(folder, 'nodes', node, 'log'), text);
+    writeFileSync(file, '');
+    for (const part of parts) appendFileSync(file, part);
   }
 }

@@ -7,7 +7,6 @@ import type { History } from '#packages/core/history/operation';
 import type { SourceCoverage } from '#packages/core/source-coverage';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import type { SimCounters } from '../../sim/counters.ts';
-import type { Feature } from '../../sim/feature.ts';
 import type { NodeEnd } from '../../sim/process.ts';
 import type { Removal } from '../../sim/runtime/fs/removals.ts';
 import type { Captured } from '../../sim/runtime/net/capture.ts';
@@ -22,7 +21,6 @@ export type SimulateOptions = Pick<
   internal.SimulateOptions,
   | 'core'
   | 'coversLines'
-  | 'features'
   | 'files'
   | 'findsPoints'
   | 'hash'
@@ -98,8 +96,6 @@ export interface Simulated {
   readonly captured?: Captured | undefined;
   /** Programs: whether a node is a native program. */
   readonly isNative?: boolean;
-  /** Programs, with `features`: what the nodes reached during the workload, in order of time. */
-  readonly features?: readonly Feature[];
   /** Programs, with `findsPoints`: the crash points that the nodes reached. */
   readonly sightings?: readonly Sighting[];
   /** Native programs, with `coversLines`: the lines that this thread's tests have reached. */
@@ -133,7 +129,6 @@ const copied = [
   'events',
   'captured',
   'isNative',
-  'features',
   'sightings',
   'source',
   'assertions',

@@ -9,6 +9,7 @@ import { keysOf } from '#checkers/lost-writes/accesses';
 import { damage } from '#nemesis/index';
 import type { Outcome } from '#packages/core/client/connection';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import { isBuiltIn } from '../../systems/index.ts';
 import { type RecordOf, recordsOf } from '../rules/probes.ts';
 import { registerWorkloads } from '../spec/known.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
@@ -179,7 +180,7 @@ export async function probeOldData(
   nodes: readonly string[] = given.core.nodes,
 ): Promise<boolean> {
   const { sentinel, spec, workload } = given.run;
-  const repeatsFinalReads = step !== 'healed' && spec.workloadVersion !== undefined;
+  const repeatsFinalReads = step !== 'healed' && !isBuiltIn(spec.system);
   if (!sentinel?.isStored && !repeatsFinalReads) return true;
   // A membership change may restart a node, which a store in memory is not meant to survive.
   if (injectedKinds(given).includes('membership') && isExcluded('kill', [spec.system])) return true;

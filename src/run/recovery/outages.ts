@@ -6,7 +6,7 @@ import type { Miss, Observation } from '#packages/core/observation';
 import { shuffle } from '#packages/core/random/random';
 import { canMakeProgress } from '#packages/core/roles';
 import { type OutageFault, outageRemarks } from '../../system-kind/tolerance.ts';
-import { systems } from '../../systems/index.ts';
+import { isBuiltIn, systems } from '../../systems/index.ts';
 import type { outageChecks } from '../rules/fault-tolerance.ts';
 import { known } from '../spec/known.ts';
 import { isExcluded, possibleKinds } from '../spec/possible-faults.ts';
@@ -174,7 +174,7 @@ function sparingLaggard(recovery: Recovery, order: readonly string[]) {
     )
     .toSorted((a, b) => b.endNs - b.startNs - (a.endNs - a.startNs));
   const laggard = longest?.resolved[0] ?? '';
-  let left = recovery.run.spec.workloadVersion === undefined ? 0 : extraFailoversMax;
+  let left = isBuiltIn(recovery.run.spec.system) ? 0 : extraFailoversMax;
   return (down: readonly string[], primary: string | undefined): readonly string[] => {
     if (primary === laggard) left = 0;
     if (left === 0 || primary === undefined || !down.includes(laggard)) return down;

@@ -82,12 +82,14 @@ export interface FinalPlan extends Reads, Expectations, Probes {
 }
 
 /**
- * A single test is `full`. A hunt's tests are `reduced`, which omits redundant reads. In the step
- * loop even that would cost more than the workload, so most of its tests are `minimal`.
+ * A single test is `full`. A hunt's tests are `reduced`, which omits redundant reads. Even that
+ * costs more than a short workload, so the episodes of a server's search and most tests of the step
+ * loop are `minimal`.
  */
 type Extent = 'full' | 'reduced' | 'minimal';
 
 function extentOf({ spec, stage }: Test): Extent {
+  if (spec.sim?.minimalFinalPhase) return 'minimal';
   if (spec.sim?.shortFinalPhase !== true) return 'full';
   return stage.environment === 'step-loop' && hasMinimalFinalPhase(spec) ? 'minimal' : 'reduced';
 }

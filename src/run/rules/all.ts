@@ -58,7 +58,7 @@ export const rules: readonly Rule[] = [
   finalReadsInTime,
 ];
 
-/** What the rules read of a run. A run of an earlier release has no probes. */
+/** What the rules read of a run. */
 export type RecordedRun = Omit<Records, 'probes'> & {
   readonly probes?: Records['probes'] | undefined;
 };

@@ -5,7 +5,7 @@ import { plural } from '#reports/kit/text';
 import { systems } from '../../systems/index.ts';
 import { isLeaderless } from '../spec/build-spec.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import { type RecordOf, recordsOf } from './probes.ts';
+import { recordsOf } from './probes.ts';
 import type { Evidence, Rule, Violation } from './rule.ts';
 
 /**
@@ -49,20 +49,16 @@ interface Unrest extends Required<Pick<Violation, 'explanation' | 'fromNs' | 'un
   readonly isRotation: boolean;
 }
 
-/** A record of an earlier release has only the leaders at both ends. */
-const electionsIn = ({ elections, before, after }: RecordOf<'idle'>): number =>
-  elections ?? Number(before !== after);
-
 function unrestIn({ spec, probes }: Evidence, isUnderLoad: boolean): Unrest[] {
   const lengths = calmPeriodsIn[spec.world];
   const periods = recordsOf(probes, 'idle').filter((one) => !one.isUnderLoad === !isUnderLoad);
   const [first, last] = [periods[0], periods[lengths.count - 1]];
-  if (!first || !last || periods.some((one) => electionsIn(one) === 0)) return [];
-  const elections = periods.reduce((sum, one) => sum + electionsIn(one), 0);
+  if (!first || !last || periods.some((one) => one.elections === 0)) return [];
+  const elections = periods.reduce((sum, one) => sum + one.elections, 0);
   const renewals = periods.reduce((sum, one) => sum + (one.renewals ?? 0), 0);
   const timeouts = lengths.count * (isUnderLoad ? lengths.underLoad : lengths.idle);
   const isDeclared = systems.get(spec.system)?.stableLeader === true;
-  const mustStay = spec.world === 'sim' && (isDeclared || last.elections === undefined);
+  const mustStay = spec.world === 'sim' && (isDeclared || last.mustStay === true);
   const load = isUnderLoad ? 'with one write at a time' : 'without requests';
   const count = `at least ${plural(elections, 'election')} in ${timeouts} election timeouts`;
   return [
@@ -71,7 +67,7 @@ function unrestIn({ spec, probes }: Evidence, isUnderLoad: boolean): Unrest[] {
       fromNs: first.fromNs,
       untilNs: last.untilNs,
       isExcused: !mustStay && (elections - renewals) * shortTenure < timeouts,
-      isRotation: periods.every((one) => electionsIn(one) > (one.renewals ?? 0)),
+      isRotation: periods.every((one) => one.elections > (one.renewals ?? 0)),
     },
   ];
 }

@@ -10,14 +10,8 @@ const externalSignals: readonly unknown[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SI
 /** In the node's own last lines. */
 const exhaustedHost = /\b(?:ENOSPC|EDQUOT|EMFILE|ENFILE|ENOMEM|EROFS)\b/;
 
-/** Histories up to 0.5.0 have these facts only in their messages. */
-const stored = {
-  signal: /^it ended by (SIG[A-Z]+)\b/,
-  proxyFailure: /\bToxiproxy (?:did not|refused|at |server)/,
-};
-
 const hasExternalCause = ({ value, error = '' }: Operation): boolean =>
-  externalSignals.includes(fieldOf(value, 'signal') ?? stored.signal.exec(error)?.[1]) ||
+  externalSignals.includes(fieldOf(value, 'signal')) ||
   exhaustedHost.test(error) ||
   error.includes(contractViolationMark);
 
@@ -36,7 +30,5 @@ export const externalExits = (history: History): readonly Operation[] =>
 /** The error of a heal that failed in the harness, so that a partition may have lasted. */
 export const failedHeal = (history: History): string | undefined =>
   remarksIn(history).find(
-    ({ f, value, error = '' }) =>
-      f.startsWith('heal-') &&
-      (fieldOf(value, 'isHarnessFailure') ?? stored.proxyFailure.test(error)) === true,
+    ({ f, value }) => f.startsWith('heal-') && fieldOf(value, 'isHarnessFailure') === true,
   )?.error;

@@ -8,11 +8,14 @@ import { type Evidence, type Rule, type Violation, violationBy } from './rule.ts
 /** The final checks that take nodes away. */
 export const outageChecks = ['failover', 'pauses', 'isolation', 'long-outage'] as const;
 
-const states = { kill: 'down', pause: 'paused', partition: 'isolated' } as const;
+const actions = { kill: 'stopped', pause: 'paused', partition: 'isolated' } as const;
 
-/** Returns the end of a sentence, such as ` while only n1 was paused`. */
+/**
+ * Returns the end of a sentence, such as ` while a final check had paused only n1`. It names the
+ * check, because its outage is not among the faults of the test.
+ */
 export const duringOutage = ({ down, fault }: RecordOf<'outage'>): string =>
-  ` while only ${listed(down)} ${down.length === 1 ? 'was' : 'were'} ${states[fault]}`;
+  ` while a final check had ${actions[fault]} only ${listed(down)}`;
 
 /** Returns the end of a sentence, such as ` after the outage of n1 had ended`. */
 export const afterOutage = ({ down }: RecordOf<'outage'>): string =>
@@ -32,8 +35,11 @@ function lastOutage({ probes, traits }: Evidence): RecordOf<'outage'> | undefine
   return outage && traits.excuses(outage.down, outage.primary) ? undefined : outage;
 }
 
-/** Flexible quorums need more than a majority, and so tolerate fewer failures than a minority. */
-function adviceFor({ spec, traits }: Evidence, { down }: RecordOf<'outage'>): string {
+/** Returns advice for a stall during an outage, which may be more than the design tolerates. */
+function adviceFor({ spec, traits, history }: Evidence, { down }: RecordOf<'outage'>): string {
+  if (!history.some(({ type, process }) => type === 'ok' && process !== 'nemesis'))
+    return '; no request succeeded before or after that either';
+  // Flexible quorums need more than a majority, and so tolerate fewer failures than a minority.
   const mayBeFlexible =
     spec.systemFile !== undefined && traits.tolerance?.value === 'minority' && down.length > 1;
   return mayBeFlexible

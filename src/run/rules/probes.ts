@@ -52,7 +52,7 @@ const steps = [
 
 /** A line of `probes.jsonl`. */
 export const probeSchema = z.discriminatedUnion('kind', [
-  /** `nodes` must make progress. Earlier releases did not record the run's `evidence`. */
+  /** `nodes` must make progress. */
   z.object({
     kind: z.literal('start'),
     nodes,
@@ -138,12 +138,14 @@ export const probeSchema = z.discriminatedUnion('kind', [
   }),
   /** The voters as each member reported them, when they agreed or the time was up. */
   z.object({ kind: z.literal('members'), views: z.record(z.string(), nodes), ...interval }),
-  /** A calm period, with its first and its last leader. Earlier releases counted no elections. */
+  /** A calm period, with its first and its last leader. */
   z.object({
     kind: z.literal('idle'),
     before: z.string(),
     after: z.string(),
-    elections: z.number().optional(),
+    elections: z.number(),
+    /** Whether the leader had to stay, even without a declaration of `stableLeader`. */
+    mustStay: z.boolean().optional(),
     /** How many of those elections a node won that was already the leader. */
     renewals: z.number().optional(),
     isUnderLoad: z.boolean().optional(),

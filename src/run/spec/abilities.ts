@@ -135,12 +135,12 @@ export type OptionalOperation = keyof typeof optionalCalls;
 /** The options of `register` whose defaults depend on the system and the test. */
 function registerDefaults(spec: TestSpec, system: Pick<RunningSystem, 'serves'>): Options {
   if (spec.workload !== 'register') return {};
-  const { name, file, nativeWorkloads = [] } = known(systems, 'system', spec.system);
+  const { name, file, algorithm, nativeWorkloads = [] } = known(systems, 'system', spec.system);
   const { init = null, initFromFirstRead, delete: isAsked } = spec.workloadOptions;
   const isNative = nativeWorkloads.includes('register');
   if (isNative && isAsked === true)
     throw new BadInput(`deletes need a key-value client, but ${name} has a client for register`);
-  if (isNative || spec.workloadVersion === undefined) return {};
+  if (isNative || algorithm !== undefined) return {};
   const deletes =
     file !== undefined &&
     system.serves?.(optionalCalls.delete) === true &&
@@ -180,13 +180,14 @@ export async function fittedToAll<
     const system = known(systems, 'system', name);
     if (kindOf(name) !== kind || system.nativeWorkloads?.includes(workload) === true) continue;
     if (worldKindOf(request).simulatorOf(system)?.runs === 'in-worker') {
-      // Otherwise the deletes of one system would be sent to all.
-      const { workloadVersion: _, ...spec } = buildSpec(
+      const spec = buildSpec(
         { system: name, world: 'sim', sim: request.sim, workload, workloadOptions: simulated },
         1,
       );
-      simulated = (await runProgram({ spec, stopsAtCrash: true, isTrial: true })).spec
-        .workloadOptions;
+      const tried = await runProgram({ spec, stopsAtCrash: true, isTrial: true });
+      // Deletes that one system gets by default must not be sent to all.
+      const { delete: _, ...withoutDeletes } = tried.spec.workloadOptions;
+      simulated = 'delete' in simulated ? tried.spec.workloadOptions : withoutDeletes;
       continue;
     }
     const serves = await inspected(name, trial, async (running) => servesOf(running));
@@ -242,6 +243,8 @@ export function supportedBy(
   probed: ValueTypes,
 ): Supported {
   const { nativeWorkloads = [], workloads: declared, maxValueSize = Infinity } = kind;
+  if (kind.ownWorkloads)
+    return { workloads: declared ?? [], stringWorkloads: [], ownOperations: [] };
   const { keyValue, native } = asDeclared(probed, kind);
   const lacksStructures = keyValue === 'integers' || maxValueSize < collectionBytes;
   const serves: Serves = (call) =>

@@ -24,7 +24,6 @@ import { faultInTest } from './fault-files.ts';
 import { refuseUnusableParameters } from './fault-parameters.ts';
 import { accepts, modelsToCheck } from './guarantee.ts';
 import { workloadNameFor, workloadsOf } from './known.ts';
-import { currentIoModel, migrated } from './migrate.ts';
 import { networkAmong, withNetwork } from './network-of.ts';
 import { refuseUnfitRegions } from './placement.ts';
 import {
@@ -162,7 +161,7 @@ export function withDefaults(spec: TestSpec, file: string): TestSpec {
   if ((spec.faultFiles ?? []).length === 0) {
     validateSchedule(spec.schedule, { nodes: targetableNodes(spec) }, `${file}: schedule`);
   }
-  const known = { ...migrated(spec), systemOptions: given };
+  const known = { ...spec, systemOptions: given };
   if (spec.workloadFile !== undefined) return known;
   const workload = lookUp(`${file}: unknown workload`, spec.workload, workloadsOf(spec.system));
   return {
@@ -260,6 +259,18 @@ function refuseUnrunnable(spec: TestSpec, system: SystemKind): void {
     throw new BadInput(system.refusesFaults);
 }
 
+/**
+ * A register's deletes and empty values are on by default for some systems only (see
+ * `registerDefaults`). These options turn them off, so that compared systems get the same load.
+ */
+function commonRegisterOptions({ alike = [], oddValues }: TestRequest): object {
+  const mayGetDeletes = alike.some((name) => {
+    const { file, ownWorkloads } = systems.get(name) ?? {};
+    return file !== undefined && ownWorkloads === undefined;
+  });
+  return { ...(mayGetDeletes && { delete: false }), ...(oddValues && { emptyValues: false }) };
+}
+
 /** As `buildSpec`, for a request whose simulator options the user has not written. */
 export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
   const { system, systemOptions } = systemOf(asked);
@@ -282,6 +293,7 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
     workload: workload.name,
     workloadOptions: checkedOptions(`options of workload ${workload.name}`, workload.options, {
       ...byWorkload?.[workload.name],
+      ...(!isAlone && workload.name === 'register' && commonRegisterOptions(request)),
       ...request.workloadOptions,
     }),
     ...(models && { consistencyModels: models }),
@@ -290,13 +302,9 @@ export function buildGeneratedSpec(asked: TestRequest, seed: number): TestSpec {
     ...extrasOf(request),
     ...sentinelOf(request, system, kinds),
     ...((request.schedule ?? kinds).length > 0 && { independentFaults: true }),
-    // A Maelstrom node gets no further operations from it, but retries at other nodes.
-    ...((isAlone || system.ownWorkloads) &&
-      system.algorithm === undefined && { workloadVersion: 2 }),
     ...size,
     ...timeoutsOf(request),
     seed,
-    ioModel: currentIoModel(system.name),
     world: request.world ?? 'real',
     ...(request.diskProfile !== undefined && { diskProfile: request.diskProfile }),
     network: networkAmong(request.alike ?? [], system),

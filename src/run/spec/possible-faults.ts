@@ -40,6 +40,17 @@ function exclusionOf(kind: string, system: string, options: unknown): string | u
 export const isExcluded = (kind: string, names: readonly string[], options?: unknown): boolean =>
   names.some((system) => exclusionOf(kind, system, options) !== undefined);
 
+/** Says what excludes the kind: the adapter or its stage. Undefined if nothing does. */
+export function whyExcluded(
+  kind: string,
+  { name, implemented }: SystemKind,
+  options: unknown,
+): string | undefined {
+  const entry = exclusionOf(kind, name, options);
+  if (entry === undefined) return undefined;
+  return `${entry === 'kill' && implemented ? `\`implemented: ${implemented}\`` : 'the adapter'} excludes it`;
+}
+
 /**
  * Why a test must not have this kind even if the user names it; undefined if it may. Users cannot
  * edit a shipped adapter, so they may name its excluded faults to see what the system loses. Only
@@ -47,14 +58,15 @@ export const isExcluded = (kind: string, names: readonly string[], options?: unk
  */
 export function whyForbidden(
   kind: string,
-  { name, file }: SystemKind,
+  { name, file, implemented }: SystemKind,
   options: unknown,
 ): string | undefined {
   const entry = exclusionOf(kind, name, options);
   if (entry === undefined || file === undefined) return undefined;
-  if (entry === kind) return `the adapter of ${name} excludes the fault ${kind}`;
+  const by = entry === 'kill' && implemented ? `, through \`implemented: ${implemented}\`,` : '';
+  if (entry === kind) return `the adapter of ${name}${by} excludes the fault ${kind}`;
   if (kind === 'membership') return undefined;
-  return `the adapter of ${name} excludes the fault ${entry}, and with it ${kind}`;
+  return `the adapter of ${name}${by} excludes the fault ${entry}, and with it ${kind}`;
 }
 
 /** Throws BadInput if the test has a forbidden fault, and warns of any other excluded one. */

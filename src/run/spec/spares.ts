@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { faults } from '#nemesis/index';
 import { mostTargets } from '#nemesis/schedule/targets';
+import { sum } from '#packages/core/sum';
 import { finalChecksOf } from '../../system-kind/tolerance.ts';
 import { systems } from '../../systems/index.ts';
 import type { Recorded } from '../folder/recorded.ts';
@@ -29,8 +30,7 @@ export function spareNames(spec: TestSpec): readonly string[] | undefined {
   // An unconfirmed change uses up its spare, and a generated schedule retries it once per target.
   const retried = spec.nemesis.length === 0 ? [] : schedule.filter((_, i) => needed[i] !== 0);
   const joining =
-    spec.episode?.spares ??
-    needed.reduce((sum, one) => sum + one, 0) + new Set(retried.map(({ target }) => target)).size;
+    spec.episode?.spares ?? sum(needed) + new Set(retried.map(({ target }) => target)).size;
   const count = joining + Number(finalChecksOf(spec).includes('reconfiguration'));
   return nodeNames(nodes + Math.min(sparesMax, count), spec.firstNode).slice(nodes);
 }

@@ -14,6 +14,9 @@ export function parseSpec(input: unknown, source: string): TestSpec {
   throw new BadInput(describeIssues(parsed.error, input, source));
 }
 
+/** Whether the test has variables of `--env`. */
+export const hasOwnVariables = ({ env = {} }: TestSpec): boolean => Object.keys(env).length > 0;
+
 /** The value at a path inside a JSON value, or undefined. */
 function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
   return path.reduce<unknown>(

@@ -3,7 +3,7 @@
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { merged, openTraces } from '#checkers/invariants/trace-files';
 import type { LivenessEvidence } from '#reports/run/results';
-import type { BallotUse } from '#reports/verdict/rising-ballots';
+import type { BallotUse } from '#reports/verdict/elections/rising-ballots';
 import { campaignTermIn } from '../../adapter/stepped/events.ts';
 import type { Protocol } from '../../system-kind/protocol.ts';
 import { systems } from '../../systems/index.ts';

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { forEachLine } from '#packages/core/history/index';
 import { getOrCreate } from '#packages/core/maps';
 import type { TraceEvent } from '#packages/core/trace';
-import { storedChange } from '#reports/run/former-texts';
 import type { NodeStates, StateChange } from '#reports/state/types';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { namedMessage, parseJson } from '#reports/trace/message-text';
 import { messageOf } from '../../adapter/mistakes.ts';
 import { type MessageSink, unbatched } from '../../system-kind/messages/message.ts';
 import { systems } from '../../systems/index.ts';
+import { migratedEvent } from '../folder/migrate/events.ts';
 import type { Recorded } from '../folder/recorded.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { LiveDecoder } from '../messages/live.ts';
@@ -33,6 +33,17 @@ async function forEachRecord(file: string, use: (record: object) => void): Promi
   });
 }
 
+/** The event log does not say when a connection ends, so its last write stands for that. */
+async function writesBySender(file: string): Promise<Map<string, { writes: number }>> {
+  const senders = new Map<string, { writes: number }>();
+  await forEachRecord(file, (record) => {
+    const { connection, node, bytes } = record as LoggedEvent;
+    if (connection && bytes !== undefined)
+      getOrCreate(senders, `${connection} ${node}`, () => ({ writes: 0 })).writes += 1;
+  });
+  return senders;
+}
+
 /**
  * Decodes the stored bytes again, because the stored fields are shortened and unpaired. Returns the
  * gaps, or undefined if there are no mapped messages.
@@ -51,19 +62,22 @@ async function readMessages(recorded: Recorded, add: Add): Promise<string[] | un
   const decoder = new LiveDecoder(await liveFormatOf(simulator), sink);
   const diallers = new Map<number, { readonly node: string }>();
   const gaps = new Set<string>();
+  const unread = decoder.onEnd && (await writesBySender(file));
   await forEachRecord(file, (record) => {
-    const event = record as LoggedEvent;
+    const event = migratedEvent(record as LoggedEvent);
     const { kind, node: from, to = '', text, bytes, connection, timeNs, latencyNs } = event;
-    if (kind === 'process' && storedChange(event)?.kind === 'start') replication.started(from);
+    if (kind === 'process' && event.change?.kind === 'start') replication.started(from);
     if (kind !== 'message' || !nodes.includes(from) || !nodes.includes(to)) return;
     [sentMs, arrivalMs] = [timeNs / 1e6, (timeNs + (latencyNs ?? Infinity)) / 1e6];
     if (bytes !== undefined) {
-      // Earlier releases did not store the direction, but the dialler usually writes first.
+      // If the line lacks the direction, the dialler is taken to write first.
       const dialler = connection
         ? getOrCreate(diallers, connection, () => ({ node: event.isResponse ? to : from }))
         : undefined;
       const isResponse = event.isResponse ?? (dialler && dialler.node !== from);
       decoder.onWrite({ from, to }, Buffer.from(bytes, 'base64'), dialler, isResponse);
+      const sender = unread?.get(`${connection} ${from}`);
+      if (dialler && sender && --sender.writes === 0) decoder.onEnd?.(dialler, isResponse === true);
       return;
     }
     const body = simulator.hasSockets ? undefined : parseJson(text);

@@ -38,7 +38,7 @@ export function proveEvents(folder: string, events: string): string[] {
 /** Writes the proposal into a run's folder, and returns the lines that announce it, if any. */
 export function proposeEvents(folder: string): string[] {
   const writes = writesIn(folder);
-  const checks = proposalChecks(proposalFor(writes, {}), 'pass this file to --events');
+  const checks = proposalChecks(proposalFor(writes, {}), undefined, 'pass this file to --events');
   const check = checks.find(({ proposal }) => proposal !== undefined);
   if (check?.proposal === undefined) return [];
   const file = join(folder, 'proposed-events.yaml');

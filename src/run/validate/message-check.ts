@@ -10,6 +10,7 @@ import {
 } from '#checkers/invariants/message-observations';
 import { catalogue } from '#packages/core/invariant-catalogue';
 import { plain, plural } from '#reports/kit/text';
+import { type ImplementedStage, takesRequests } from '../../system-kind/implemented.ts';
 import {
   type MessageMappings,
   mappedIn,
@@ -17,7 +18,7 @@ import {
   yieldOf,
 } from '../../system-kind/messages/mapping.ts';
 import { lineOf } from '../../system-kind/messages/reader.ts';
-import { checkedRules } from '../../system-kind/messages/rule-needs.ts';
+import { checkedRules, rulesOfLog } from '../../system-kind/messages/rule-needs.ts';
 import type { EventOffer } from '../../system-kind/protocol.ts';
 import type { Proposal } from '../messages/propose/propose.ts';
 import type { AdapterCheck } from './adapter-check.ts';
@@ -34,10 +35,17 @@ function undecodedChecks(summary: MessageSummary): AdapterCheck[] {
   ];
 }
 
-const uncheckedLines = (rules: MessageSummary['uncheckedRules'] = {}): string[] =>
-  [...Map.groupBy(Object.entries(rules), ([, { cause }]) => cause)].map(
+/** The rules of a later stage are omitted, because no mapping could enable them yet. */
+function uncheckedLines(
+  { uncheckedRules = {} }: MessageSummary,
+  implemented: ImplementedStage | undefined,
+): string[] {
+  const later = takesRequests({ implemented }) ? [] : rulesOfLog();
+  const rules = Object.entries(uncheckedRules).filter(([name]) => !later.includes(name));
+  return [...Map.groupBy(rules, ([, { cause }]) => cause)].map(
     ([cause, own]) => `unchecked, since ${cause}: ${own.map(([name]) => name).join(', ')}`,
   );
+}
 
 /**
  * Returns checks that say how many messages each mapping matched, and which rules stay unchecked.
@@ -45,6 +53,7 @@ const uncheckedLines = (rules: MessageSummary['uncheckedRules'] = {}): string[] 
 export function mappingChecks(
   offer: EventOffer | undefined,
   invariants: CheckResult | undefined,
+  implemented?: ImplementedStage,
 ): AdapterCheck[] {
   const summary = invariants?.['messages'] as MessageSummary | undefined;
   if (offer === undefined || summary === undefined) return [];
@@ -61,7 +70,7 @@ export function mappingChecks(
           : miss && { problem: miss.cause, next: miss.remedy }),
       };
     });
-  const unchecked = uncheckedLines(summary.uncheckedRules).map(
+  const unchecked = uncheckedLines(summary, implemented).map(
     (name): AdapterCheck => ({ name, isOpen: true }),
   );
   return [...checks, ...unchecked, ...undecodedChecks(summary)];
@@ -152,6 +161,7 @@ export const faultFreeConflictCheck = (names: readonly string[]): AdapterCheck =
  */
 export function proposalChecks(
   proposal: Proposal,
+  implemented?: ImplementedStage,
   adoption = 'these lines belong in the adapter; --save-mapping writes them',
 ): AdapterCheck[] {
   const { mappings, traffic, summary, conflict, notes } = proposal;
@@ -177,7 +187,7 @@ export function proposalChecks(
       contradiction?.isMapped ? [] : `omitted ${field}: ${cause}`,
     ),
     ...(proposal.assumesTieOrder ? [tieAssumption] : []),
-    ...uncheckedLines(summary.uncheckedRules),
+    ...uncheckedLines(summary, implemented),
     ...unprovenLines(enabled, unproven),
     `next: if these examples are what their names say, ${adoption}`,
   ];

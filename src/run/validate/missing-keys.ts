@@ -1,7 +1,7 @@
 /**
  * Detects a user's client that returns a default, such as "" or 0, for a missing key, for which the
  * checkers would blame the server. The probe follows the history, and only one that has such a
- * read: 0 is right for a counter, and an earlier request would change the runs of stored repros.
+ * read: 0 is right for a counter, and an earlier request would change the test.
  */
 
 import { notAnAnswer } from '#checkers/answers';

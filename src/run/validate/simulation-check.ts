@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { MessageSummary } from '#checkers/invariants/log-event';
 import type { History } from '#packages/core/history/operation';
 import type { NodeEnd } from '../../sim/process.ts';
+import { takesRequests } from '../../system-kind/implemented.ts';
 import type { Mapped } from '../../system-kind/messages/mapping.ts';
 import type { SystemKind } from '../../system-kind/system.ts';
 import { findings } from '../analyze/findings.ts';
@@ -84,15 +85,17 @@ function servingCheck(
   spec: TestSpec,
   run: SimulatedRun,
   verdict: Verdict,
-  { nodes, restarts }: { readonly nodes: number; readonly restarts: boolean },
+  kind: SystemKind,
 ): AdapterCheck {
+  const serves = takesRequests(kind) ? 'serves requests' : 'elects a leader';
+  const restarts = !isExcluded('kill', [kind.name]);
   const problem = servingProblem(spec, run, verdict);
   return {
-    name: `the cluster serves requests${restarts ? ' after a restart' : ''}`,
+    name: `the cluster ${serves}${restarts ? ' after a restart' : ''}`,
     ...(problem && {
       problem,
       ...unservedCode(spec, run, verdict),
-      details: [...commonErrors(run.history), ...silenceIn(run, nodes)],
+      details: [...commonErrors(run.history), ...silenceIn(run, spec.nodes)],
     }),
   };
 }
@@ -129,7 +132,7 @@ async function proposedMappings(
   const first = proposalFor(run.captured?.writes ?? [], format);
   const { best, last } = await refinedProposal(kind, first, format, deposing);
   const found = last ? await earlyEndFindings(kind, last) : { checks: [] };
-  const checks = [...found.checks, ...proposalChecks(best)];
+  const checks = [...found.checks, ...proposalChecks(best, kind.implemented)];
   const conflictsIn = ({ captured }: SimulatedRun): string[] =>
     conflictsUnder(best, captured?.writes ?? [], format);
   // Both runs begin without faults, so a further one is needed only to place their conflicts.
@@ -191,8 +194,7 @@ async function firstRunFindings(
   signal: AbortSignal,
 ): Promise<Findings> {
   const { spec } = run;
-  const { nodes, systemOptions: options } = spec;
-  const restarts = !isExcluded('kill', [kind.name]);
+  const { systemOptions: options } = spec;
   const logs = unstampedLogs(folder);
   const failed = await failureIn(kind, spec, run);
   const checks = [
@@ -203,11 +205,11 @@ async function firstRunFindings(
       ? [{ name: 'the nodes pass a short test', problem: failed.signature }]
       : [
           ...(await repeatChecks(spec, signal)),
-          servingCheck(spec, run, verdict, { nodes, restarts }),
+          servingCheck(spec, run, verdict, kind),
           ...anomalyChecks((await runInMemory(spec, { by: ['checker'], finished: run })).verdict),
           ...(await logChecks(logs, kind.logRules?.(options))),
           ...eventChecks(kind.events?.(options), run.matches),
-          ...mappingChecks(kind.events?.(options, 'sim'), run.invariants),
+          ...mappingChecks(kind.events?.(options, 'sim'), run.invariants, kind.implemented),
           ...invariantChecks(run.invariants),
         ]),
     ...(writesData(run) ? [] : storageChecks(spec, run)),

@@ -28,6 +28,7 @@ export interface NodeProgram {
   command(): Promise<Command & { readonly logFiles?: readonly string[] | undefined }>;
   /** Rejects while the node is not ready. If omitted, it is ready at once. */
   ready?(): Promise<unknown>;
+  onReady?(): void;
   readonly startTimeoutMs?: number;
   /** If given, stdout is a channel to the harness and not part of the log. */
   onStdout?(text: string): void;
@@ -61,7 +62,7 @@ export class ProgramNode implements SimProcess {
   readonly machine: Machine;
   readonly clock: NodeClock;
   readonly disk: Volume;
-  readonly log = new SimLog(() => ({ timeNs: this.#printedNs, text: this.#lines.unfinished() }));
+  readonly log: SimLog;
   end: NodeEnd | undefined;
   #tail = '';
   readonly #simulation: Simulation;
@@ -85,6 +86,8 @@ export class ProgramNode implements SimProcess {
     this.machine = simulation.addMachine(id);
     this.clock = this.machine.clock;
     this.disk = this.machine.volume;
+    const unfinished = () => ({ timeNs: this.#printedNs, text: this.#lines.unfinished() });
+    this.log = new SimLog(unfinished, simulation.spool);
     const { record } = simulation;
     this.disk.record =
       record &&
@@ -231,7 +234,8 @@ export class ProgramNode implements SimProcess {
     const deadlineMs = performance.now() + startTimeoutMs;
     while (this.#process === process) {
       try {
-        return void (await program.ready?.());
+        await program.ready?.();
+        return program.onReady?.();
       } catch (error) {
         if (performance.now() > deadlineMs) {
           const within = `within ${startTimeoutMs / 1000} virtual seconds`;

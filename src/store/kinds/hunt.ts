@@ -5,54 +5,18 @@ import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { renderHunt } from '#reports/hunt/html';
 import { plural } from '#reports/kit/text';
+import { byBug } from '../../batch/bugs/hunt-bugs.ts';
+import { type Locator, testedInHunt, testInWords } from '../../batch/bugs/sightings-of.ts';
 import { type HuntResult, huntResultSchema } from '../../batch/formats/hunt-result.ts';
 import { pageOf } from '../../batch/hunt/repro/repro-page.ts';
 import { storedResult } from '../../batch/stored-result.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
-import type { EntryFields, Failure, Tested } from '../indexed.ts';
+import { type EntryFields, outsideStore } from '../indexed.ts';
 import type { KindActions } from '../kinds.ts';
 import type { StoreReader } from '../store-reader.ts';
-import {
-  inShort,
-  shortened,
-  subjectOf,
-  testInWords,
-  unique,
-  verdictOfValid,
-  writeReport,
-} from './run.ts';
+import { inShort, subjectOf, unique, verdictOfValid, writeReport } from './run.ts';
 
-/** The seeds of a hunt. `reproOf` resolves the path of a repro file. */
-export async function huntTested(
-  reader: StoreReader,
-  result: HuntResult,
-  { faults, reproOf }: { faults: readonly string[]; reproOf: (repro: string) => string },
-): Promise<Tested> {
-  const { system, asked, runs, undecided, idle, failures, world } = result;
-  const ended = Math.max(failures.length, runs - undecided - idle);
-  return {
-    system:
-      asked.systemOptions === undefined ? system : await subjectOf(system, asked.systemOptions),
-    test: testInWords(`hunt of ${asked.workload ?? 'any workload'}`, world ?? 'sim', faults),
-    ended,
-    // A muted failure has not gone away, so such a hunt is no evidence of a fix.
-    passed: result.signatures === undefined ? ended - failures.length : 0,
-    failures: failures.map(({ by, invariant, explanation, signatures, repro }): Failure => {
-      const path = reproOf(repro);
-      const page = reader.page(pageOf(path));
-      return shortened({
-        by,
-        name: invariant,
-        explanation,
-        signature: signatures?.[0],
-        repro: reader.nameOf(path),
-        ...(page === undefined ? {} : { page }),
-      });
-    }),
-  };
-}
-
-/** Its repro files are two folders above it, where `dissent hunt --out` put them. */
+/** Its repro files are two folders above it, unless the adapter names a folder for them. */
 async function readHunt(reader: StoreReader, folder: string): Promise<EntryFields | undefined> {
   const result = reader.document(join(folder, runFiles.results), huntResultSchema);
   if (result === undefined) {
@@ -61,12 +25,18 @@ async function readHunt(reader: StoreReader, folder: string): Promise<EntryField
   }
   const { asked, failures, runs } = result;
   const faults = asked.nemesis ?? [];
-  const reproOf = (repro: string): string =>
-    join(dirname(dirname(folder)), repro.split(/[\\/]/).at(-1) ?? '');
-  const tested = await huntTested(reader, result, {
-    faults: faults.length === 0 ? ['any faults'] : faults,
-    reproOf,
-  });
+  const beside = (path: string): string =>
+    join(dirname(dirname(folder)), path.split(/[\\/]/).at(-1) ?? '');
+  const locate: Locator = {
+    file: (path) => reader.page(beside(path)) ?? outsideStore(path),
+    page: (path) => reader.page(beside(path)),
+  };
+  const { system, programDigest } = result;
+  const tested = {
+    ...testedInHunt(result, faults.length === 0 ? ['any faults'] : faults, locate),
+    system:
+      asked.systemOptions === undefined ? system : await subjectOf(system, asked.systemOptions),
+  };
   const page = tested.failures[0]?.page ?? reader.page(join(folder, runFiles.report));
   return {
     systems: [tested.system],
@@ -77,7 +47,8 @@ async function readHunt(reader: StoreReader, folder: string): Promise<EntryField
         ? 'not-recovered'
         : verdictOfValid(result.valid),
     figures: `${plural(runs, 'random test')}, ${failures.length === 0 ? 'no failure' : plural(failures.length, 'failure')}`,
-    reason: tested.failures[0]?.explanation ?? '',
+    reason: inShort(failures[0]?.explanation ?? ''),
+    ...(programDigest && { version: programDigest }),
     ...(page === undefined ? {} : { report: page }),
     tested: [tested],
   };
@@ -121,7 +92,7 @@ async function readRepro(reader: StoreReader, path: string): Promise<EntryFields
         test: testInWords(`hunt of ${spec.workload}`, spec.world, faults),
         ended: 1,
         passed: 0,
-        failures: [shortened({ ...failure, ...(page === undefined ? {} : { page }) })],
+        failures: [{ ...failure, repro: reader.nameOf(path), page }],
       },
     ],
   };
@@ -136,7 +107,7 @@ export const hunt: KindActions = {
     // The pages of a campaign's hunt are one folder above it.
     const linkTo = (page: string): string =>
       `${existsSync(join(folder, '..', basename(page))) ? '..' : '../..'}/${basename(page)}`;
-    return writeReport(folder, renderHunt(result, linkTo));
+    return writeReport(folder, renderHunt(byBug(result), linkTo));
   },
 };
 

@@ -6,20 +6,14 @@ import { duration, plural } from '#reports/kit/text';
 import { renderSweepHtml } from '#reports/sweep/html';
 import { thresholdInWords } from '#reports/sweep/text';
 import type { SweepResult } from '#reports/sweep/types';
+import { testInWords } from '../../batch/bugs/sightings-of.ts';
 import { failoverFile, sweepFile } from '../../batch/file-names.ts';
 import { storedResult } from '../../batch/stored-result.ts';
 import type { EntryFields } from '../indexed.ts';
 import type { KindActions } from '../kinds.ts';
 import { startedOf } from '../start-time.ts';
 import type { StoreReader } from '../store-reader.ts';
-import {
-  reportOf,
-  shortened,
-  testInWords,
-  validSchema,
-  verdictOfValid,
-  writeReport,
-} from './run.ts';
+import { reportOf, validSchema, verdictOfValid, writeReport } from './run.ts';
 
 const failoverSchema = z.object({
   // An unfinished measurement has only the systems.
@@ -70,9 +64,7 @@ async function readFailover(reader: StoreReader, folder: string): Promise<EntryF
       ended: isKept === null ? 0 : 1,
       passed: isKept === true ? 1 : 0,
       failures:
-        isKept === false
-          ? [shortened({ by: 'budget', name: text, explanation: sentence, ...page })]
-          : [],
+        isKept === false ? [{ by: 'budget', name: text, explanation: sentence, ...page }] : [],
     })),
   };
 }

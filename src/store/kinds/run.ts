@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { exitCodes } from '#packages/core/errors';
 import { shortPath } from '#packages/core/short-path';
-import { worldInWords } from '#reports/kit/setup-text';
 import { duration, percent, shorten } from '#reports/kit/text';
 import type { RowVerdict } from '#reports/store/types';
+import type { Tested } from '../../batch/bugs/sighting.ts';
+import { testInWords } from '../../batch/bugs/sightings-of.ts';
+import { failureOf } from '../../run/folder/migrate/failure.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
 import { verdictOfCode } from '../entries.ts';
-import { failureOf } from '../failure-of.ts';
-import type { Failure, Indexed, Tested } from '../indexed.ts';
+import type { Indexed } from '../indexed.ts';
 import type { KindActions, Rendered } from '../kinds.ts';
 import { startedOf } from '../start-time.ts';
 import type { StoreReader } from '../store-reader.ts';
@@ -39,6 +40,8 @@ const resultsSchema = z.object({
       signature: z.string().optional(),
     })
     .optional(),
+  failures: z.array(z.object({ signature: z.string() })).optional(),
+  evidence: z.object({ headline: z.string() }).optional(),
   subject: z.string().optional(),
   checkers: z.record(z.string(), z.looseObject({})).optional(),
   availability: z.object({ fraction: z.number(), longestOutageMs: z.number() }).optional(),
@@ -48,28 +51,11 @@ type Results = z.infer<typeof resultsSchema>;
 /** The first line, for a list. */
 export const inShort = (text: string): string => shorten(text.replace(/\n[\s\S]*/, ''), 300);
 
-export const shortened = (failure: Failure): Failure => ({
-  ...failure,
-  explanation: inShort(failure.explanation),
-});
-
-/** For results of older releases, which do not record the subject. Loads all systems. */
+/** Derives the subject's name for a result that does not record it. This loads all systems. */
 export async function subjectOf(system: string, options: Test['systemOptions']): Promise<string> {
   const { subjectName } = await import('../../run/spec/subjects.ts');
   return subjectName({ system, systemOptions: options });
 }
-
-/** Identifies a test across nights. */
-export const testInWords = (
-  workload: string,
-  world: string | undefined,
-  faults: readonly string[],
-): string =>
-  [
-    workload,
-    worldInWords(world),
-    ...(faults.length === 0 ? ['no faults'] : faults.toSorted()),
-  ].join(', ');
 
 const faultsOf = ({ schedule }: Test): string[] => [
   ...new Set(schedule.map(({ fault }) => fault.kind)),
@@ -78,16 +64,15 @@ const faultsOf = ({ schedule }: Test): string[] => [
 async function testedOf(test: Test, results: Results, page: string | undefined): Promise<Tested> {
   const { exitCode, availability } = results;
   const failure = await failureOf(results);
+  const symptoms = results.failures?.map(({ signature }) => signature);
+  const headline = results.evidence?.headline;
   const ofMs = test.time * 1000;
   return {
     system: results.subject ?? (await subjectOf(test.system, test.systemOptions)),
     test: testInWords(test.workload, test.world, faultsOf(test)),
     ended: exitCode === exitCodes.valid || failure !== undefined ? 1 : 0,
     passed: exitCode === exitCodes.valid ? 1 : 0,
-    failures:
-      failure === undefined
-        ? []
-        : [shortened({ ...failure, ...(page === undefined ? {} : { page }) })],
+    failures: failure === undefined ? [] : [{ ...failure, symptoms, headline, page }],
     ...(availability === undefined
       ? {}
       : { service: { ofMs, lostMs: (1 - availability.fraction) * ofMs } }),

@@ -1,23 +1,26 @@
-/** The protocol events of a simulation. They stay in memory until the run has ended. */
+/** The protocol events of a simulation. They are checked and written when the run has ended. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { TraceWriter } from '#packages/core/trace-writer';
+import { batchesOf, SpooledList } from '../../sim/runtime/spooled-list.ts';
 
 export interface EventListParts {
   readonly nowNs: () => number;
   /** See `LogEvent`. */
   lateNs(): number;
   readonly onEvent: (event: LogEvent) => void;
+  readonly spool?: string | undefined;
 }
 
 export class EventList {
-  readonly all: LogEvent[] = [];
+  readonly all: SpooledList<LogEvent>;
   readonly #parts: EventListParts;
 
   constructor(parts: EventListParts) {
     this.#parts = parts;
+    this.all = new SpooledList(parts.spool);
   }
 
   /** `sent`: see `LogEvent`. */
@@ -37,12 +40,18 @@ export class EventList {
   }
 
   write(folder: string, originNs: number): void {
-    for (const [node, events] of Map.groupBy(this.all, (event) => event.node)) {
-      const lines = events.map(
-        (one) => `${JSON.stringify({ ...one, timeNs: one.timeNs - originNs })}\n`,
-      );
-      mkdirSync(join(folder, 'nodes', node), { recursive: true });
-      writeFileSync(join(folder, 'nodes', node, 'trace.jsonl'), lines.join(''));
+    const begun = new Set<string>();
+    for (const batch of batchesOf(this.all)) {
+      for (const [node, events] of Map.groupBy(batch, (event) => event.node)) {
+        const lines = events.map(
+          (one) => `${JSON.stringify({ ...one, timeNs: one.timeNs - originNs })}\n`,
+        );
+        mkdirSync(join(folder, 'nodes', node), { recursive: true });
+        // The repeat of a run replaces the files of the first.
+        const write = begun.has(node) ? appendFileSync : writeFileSync;
+        write(join(folder, 'nodes', node, 'trace.jsonl'), lines.join(''));
+        begun.add(node);
+      }
     }
   }
 }

@@ -32,6 +32,7 @@ export class SimulatedEvents {
     const nowNs = (): number => simulation.timeline.nowNs();
     this.#list = new EventList({
       nowNs,
+      spool: simulation.spool,
       lateNs: () => batchGapNsOf(simulation.environment),
       onEvent: (event) => {
         if (!('message' in event)) this.#votes?.observe(event);
@@ -55,7 +56,7 @@ export class SimulatedEvents {
   }
 
   /** Call it once, when the run has ended. */
-  finish(): readonly LogEvent[] {
+  finish(): Iterable<LogEvent> {
     outside(() => this.recorder.endMessages(this.#undecoded?.()));
     return this.#list.all;
   }

@@ -121,6 +121,10 @@ export const indexRoles: readonly FieldRole[] = [
 /** Their paths begin at an item of `entries`. */
 export const isOfEntry = (role: string): boolean => role.startsWith('entry');
 
+/** Whether a field describes the log, which a system that only elects does not have. */
+export const isOfLog = (role: string): boolean =>
+  isOfEntry(role) || [...indexRoles, 'lastTerm', 'prevTerm', 'entries'].includes(role);
+
 /** The fields of `events` that concern all messages. */
 export interface TrafficSettings {
   /**

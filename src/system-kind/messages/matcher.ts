@@ -98,6 +98,9 @@ const hexBytes = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padS
 const checksumText = (sum: number): string =>
   `#${hexBytes[sum >>> 24]}${hexBytes[(sum >>> 16) & 0xff]}${hexBytes[(sum >>> 8) & 0xff]}${hexBytes[sum & 0xff]}`;
 
+/** The checksum of another value is seldom this small, and is then mistaken for a number. */
+const plainValuesMax = 10_000;
+
 /** These may be zero throughout a run with one election. */
 const oftenZero: readonly FieldRole[] = [
   'group',
@@ -327,6 +330,8 @@ export class Matcher {
     const parts = fields?.map((field) => this.#read(field, root, checksumOf));
     if (parts === undefined || parts.every((part) => part === undefined)) return undefined;
     if (parts.every((part) => !part)) return emptyValue;
+    // The checksum of a natural number is that number, which readers should recognize.
+    if (parts.length === 1 && Number(parts[0]) < plainValuesMax) return String(parts[0]);
     return checksumText(checksumOf(parts));
   }
 

@@ -5,7 +5,7 @@ import type { RuleDescription } from '#checkers/protocol/rule';
 import { isPaxos } from '#checkers/protocol/step';
 import { memoizedByIdentity } from '#packages/core/memoized';
 import type { Miss } from '#packages/core/observation';
-import type { Mapped } from './mapping.ts';
+import { isOfLog, type Mapped } from './mapping.ts';
 
 /** A mapping of `appended` that only reads the term may also match rejections. */
 export function matchesOnlySuccess({ kind, mapping }: Mapped, all: readonly Mapped[]): boolean {
@@ -40,6 +40,12 @@ const enabledRules = memoizedByIdentity((all: readonly Mapped[]) =>
 
 export const checkedRules = (all: readonly Mapped[], skipped: readonly string[] = []): string[] =>
   enabledRules(all).filter((name) => !skipped.includes(name));
+
+/** The rules of Raft that need a field of the log. */
+export const rulesOfLog = (): string[] =>
+  raftRules
+    .filter(({ needs }) => needs.some((need) => isOfLog(need.split('.')[1] ?? '')))
+    .map(({ name }) => name);
 
 /** The rules that are blind if no acknowledgement tells which entries it covers. */
 export function unplacedRules(): Record<string, Miss> {

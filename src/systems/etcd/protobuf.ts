@@ -1,129 +1,45 @@
 /**
- * etcd's `TxnRequest` and `TxnResponse` in the wire format of protocol buffers, from and to the
- * objects that its JSON gateway uses.
+ * The fields of etcd's KV service that the adapter uses, from and to the objects of its JSON
+ * gateway: bytes are base64 text, and integers are decimal text.
  */
 
-/** Bytes are base64 text, integers are decimal text, and an array lists the names of an enum. */
-type Type = 'bytes' | 'int' | 'bool' | readonly string[] | Message;
-interface Message {
-  readonly [name: string]: readonly [number: number, type: Type, isRepeated?: true];
-}
+import protobuf from 'protobufjs';
 
-export const putRequest: Message = { key: [1, 'bytes'], value: [2, 'bytes'], lease: [3, 'int'] };
-
-const operation: Message = {
-  request_range: [1, { key: [1, 'bytes'], range_end: [2, 'bytes'], serializable: [7, 'bool'] }],
-  request_put: [2, putRequest],
-  request_delete_range: [3, { key: [1, 'bytes'] }],
-};
-
-const comparison: Message = {
-  target: [2, ['VERSION', 'CREATE', 'MOD', 'VALUE']],
-  key: [3, 'bytes'],
-  version: [4, 'int'],
-  create_revision: [5, 'int'],
-  mod_revision: [6, 'int'],
-  value: [7, 'bytes'],
-};
-
-export const txnRequest: Message = {
-  compare: [1, comparison, true],
-  success: [2, operation, true],
-  failure: [3, operation, true],
-};
-
-const pair: Message = { mod_revision: [3, 'int'], value: [5, 'bytes'] };
-
-export const txnResponse: Message = {
-  header: [1, { revision: [3, 'int'] }],
-  succeeded: [2, 'bool'],
-  responses: [
-    3,
-    {
-      response_range: [1, { kvs: [2, pair, true] }],
-      response_delete_range: [3, { deleted: [2, 'int'] }],
-    },
-    true,
-  ],
-};
-
-const wireTypes = { varint: 0, delimited: 2 } as const;
-
-/** A field's tag, and its integer or length. */
-function headOf(number: number, wireType: number, value: number | bigint): Buffer {
-  const bytes = [8 * number + wireType];
-  let rest = BigInt(value);
-  for (; rest > 127n; rest >>= 7n) bytes.push(Number(rest & 127n) | 128);
-  return Buffer.from([...bytes, Number(rest)]);
-}
-
-const isEnum = (type: Type): type is readonly string[] => Array.isArray(type);
-
-function pushField(bytes: Buffer[], number: number, type: Type, value: unknown): void {
-  if (type === 'int' || type === 'bool' || isEnum(type)) {
-    const integer = isEnum(type) ? type.indexOf(String(value)) : BigInt(value as string);
-    bytes.push(headOf(number, wireTypes.varint, integer));
-    return;
+// In proto2, a field that is set to 0 is sent, as the comparison with a missing key needs.
+const schema = `syntax = "proto2";
+  message Put { optional bytes key = 1; optional bytes value = 2; optional int64 lease = 3; }
+  message Range { optional bytes key = 1; optional bytes range_end = 2; optional bool serializable = 7; }
+  message Delete { optional bytes key = 1; }
+  message Operation {
+    optional Range request_range = 1;
+    optional Put request_put = 2;
+    optional Delete request_delete_range = 3;
   }
-  const inner =
-    type === 'bytes' ? Buffer.from(String(value), 'base64') : encode(type, value as object);
-  bytes.push(headOf(number, wireTypes.delimited, inner.length), inner);
-}
-
-/** Throws RangeError for a field that the message lacks. */
-export function encode(message: Message, object: object): Buffer {
-  const bytes: Buffer[] = [];
-  for (const [name, value] of Object.entries(object)) {
-    const field = message[name];
-    if (field === undefined) throw new RangeError(`no such field: ${name}`);
-    const [number, type, isRepeated] = field;
-    for (const one of isRepeated ? value : [value]) pushField(bytes, number, type, one);
+  message Comparison {
+    enum Target { VERSION = 0; CREATE = 1; MOD = 2; VALUE = 3; }
+    optional Target target = 2;
+    optional bytes key = 3;
+    optional int64 version = 4;
+    optional int64 create_revision = 5;
+    optional int64 mod_revision = 6;
+    optional bytes value = 7;
   }
-  return Buffer.concat(bytes);
-}
+  message Txn { repeated Comparison compare = 1; repeated Operation success = 2; repeated Operation failure = 3; }
 
-const fieldsByNumber = new Map<Message, ReturnType<typeof numbered>>();
+  message Header { optional int64 revision = 3; }
+  message Pair { optional int64 mod_revision = 3; optional bytes value = 5; }
+  message Found { repeated Pair kvs = 2; }
+  message Deleted { optional int64 deleted = 2; }
+  message Result { optional Found response_range = 1; optional Deleted response_delete_range = 3; }
+  message Response { optional Header header = 1; optional bool succeeded = 2; repeated Result responses = 3; }`;
 
-const numbered = (message: Message) =>
-  new Map(
-    Object.entries(message).map(([name, [number, type, isRepeated]]) => [
-      number,
-      { name, type, isRepeated },
-    ]),
-  );
+const { root } = protobuf.parse(schema, { keepCase: true });
+const types = { Put: root.lookupType('Put'), Txn: root.lookupType('Txn') };
+const response = root.lookupType('Response');
 
-/**
- * Skips the fields that the message lacks. Integers are exact up to 2^53, which revisions never
- * reach.
- */
-export function decode(message: Message, bytes: Buffer): object {
-  const object: Record<string, unknown> = {};
-  let at = 0;
-  const varint = (): number => {
-    for (let value = 0, scale = 1; ; scale *= 128) {
-      const byte = bytes.readUInt8(at++);
-      value += (byte & 127) * scale;
-      if (byte < 128) return value;
-    }
-  };
-  const fields = fieldsByNumber.get(message) ?? numbered(message);
-  fieldsByNumber.set(message, fields);
-  while (at < bytes.length) {
-    const tag = varint();
-    // etcd's responses have no fields of a fixed width.
-    const number = varint();
-    const start = at;
-    if (tag % 8 === wireTypes.delimited) at += number;
-    const field = fields.get(tag >> 3);
-    if (field === undefined) continue;
-    const { name, type, isRepeated } = field;
-    let value: unknown = type === 'bool' ? number !== 0 : String(number);
-    if (type === 'bytes') value = bytes.toString('base64', start, at);
-    else if (typeof type === 'object' && !isEnum(type))
-      value = decode(type, bytes.subarray(start, at));
-    if (!isRepeated) object[name] = value;
-    else if (name in object) (object[name] as unknown[]).push(value);
-    else object[name] = [value];
-  }
-  return object;
-}
+export const encode = (method: keyof typeof types, request: object): Uint8Array =>
+  types[method].encode(types[method].fromObject(request)).finish();
+
+/** Decodes the response to a transaction. That to a put begins with the same header. */
+export const decode = (bytes: Uint8Array): object =>
+  response.toObject(response.decode(bytes), { longs: String, bytes: String });

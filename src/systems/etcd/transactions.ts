@@ -5,7 +5,6 @@
 
 import { type Address, type At, connectGrpc, type GrpcConnection } from '../../adapter/system.ts';
 import { ask, type Committed, errorOf, needsLeader } from './gateway.ts';
-import { decode, encode, putRequest, txnRequest, txnResponse } from './protobuf.ts';
 
 /**
  * The clients of a member share one connection, as those of etcd's own library do. It closes with
@@ -45,18 +44,20 @@ export function senderTo(address: Address, { isSimulated }: At, signal: AbortSig
     return (txn, isLocal) =>
       ask(address, 'kv/txn', txn, { signal, headers: isLocal ? {} : needsLeader });
   }
+  // Every command loads this adapter, but few need protobufjs.
+  const codec = import('./protobuf.ts');
   let grpc: GrpcConnection | undefined;
   return async (txn, isLocal = false) => {
+    const { decode, encode } = await codec;
     signal.throwIfAborted();
     grpc ??= sharedConnection(address, signal);
     const metadata = isLocal ? {} : { hasleader: 'true' };
     const put = lonePut(txn);
     const response = await (put
-      ? grpc.call('/etcdserverpb.KV/Put', encode(putRequest, put), metadata)
-      : grpc.call('/etcdserverpb.KV/Txn', encode(txnRequest, txn), metadata));
+      ? grpc.call('/etcdserverpb.KV/Put', encode('Put', put), metadata)
+      : grpc.call('/etcdserverpb.KV/Txn', encode('Txn', txn), metadata));
     if (response.status !== 0) throw errorOf(response.details);
-    // Both responses begin with the same header.
-    const committed = decode(txnResponse, response.message) as Committed;
+    const committed = decode(response.message) as Committed;
     return put ? { ...committed, succeeded: true, responses: [{}] } : committed;
   };
 }

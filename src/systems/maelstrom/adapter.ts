@@ -10,6 +10,7 @@ import { adapterKind } from '../../adapter/kind.ts';
 import { conflicts } from '../../adapter/problems.ts';
 import { starterProblem } from '../../adapter/stepped/starter.ts';
 import type { HuntSpace, Options, System } from '../../adapter/system.ts';
+import { withEventsOfStage } from '../../adapter/unfinished/adapter.ts';
 import { type MaelstromAdapter, maelstromSchema } from '../../adapter/yaml/maelstrom.ts';
 import { commandWords } from '../../adapter/yaml/placeholders.ts';
 import { eventOfferIn } from '../../maelstrom/events.ts';
@@ -96,9 +97,9 @@ function kindOf(adapter: MaelstromAdapter, system: System, file: string): System
   } = adapterKind(system, file);
   const { faultAdvice, huntNote } = whenDurable;
   return {
+    ownWorkloads: maelstromWorkloads,
     ...kind,
     ...pickFields(maelstrom, [
-      'ownWorkloads',
       'remedies',
       'cutStyle',
       'routesMessages',
@@ -152,5 +153,5 @@ export function maelstromAdapter(
   if (workload !== undefined && !known.includes(workload))
     refuse([`maelstrom.workload is ${shown(workload)}; allowed: ${known.join(', ')}`]);
   refuse(conflicts(system));
-  return { system, kind: kindOf(adapter, system, file) };
+  return { system, kind: kindOf(withEventsOfStage(adapter), system, file) };
 }

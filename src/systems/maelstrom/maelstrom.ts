@@ -144,7 +144,7 @@ export const whenDurable = {
   faults: [...faults, ...durableFaults],
   faultAdvice: membershipAdvice,
   huntNote:
-    'Maelstrom nodes are many times slower to test than stepped ones; for a library without threads, see docs/async-nodes.md',
+    'Maelstrom nodes are many times slower to test than stepped ones; for a library without threads, see docs/stepped-nodes.md#async-nodes',
   huntSpace: {
     options: {
       latency: [1, 3, 10],

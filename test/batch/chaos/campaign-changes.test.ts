@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { campaignMarkdown } from '#reports/campaign/markdown';
 import { campaignSheet } from '#reports/campaign/sheet';
 import { campaignConsole } from '#reports/campaign/text';
 import { summaryOf } from '#src/batch/chaos/summary/summary';
@@ -83,6 +84,36 @@ describe('a campaign after earlier ones', () => {
     assert.deepEqual(summaryOf(night(4, 900), '', [night(3, 900), ...earlier]).trend.changes, []);
   });
 
+  describe('with faults of one kind that hit different roles', () => {
+    /** Each run kills the leader `leaders` times, and a follower `followers` times. */
+    const mixed = (day, leaders, followers, followerMs = 0) => {
+      const follower = fault({ target: 'follower', hit: ['follower'], lostMs: followerMs });
+      const faults = [...Array(leaders).fill(fault({})), ...Array(followers).fill(follower)];
+      return night(day, 0, { runs: [1, 2, 3, 4, 5].map((seed) => run({ seed, faults })) });
+    };
+
+    it('takes no other mix of roles for a change', () => {
+      assert.deepEqual(summaryOf(mixed(2, 4, 1), '', [mixed(1, 1, 4)]).trend.changes, []);
+      assert.deepEqual(summaryOf(mixed(2, 1, 4), '', [mixed(1, 4, 1)]).trend.changes, []);
+    });
+
+    it('names the role whose downtime has risen, although the mean of the kind has not', () => {
+      assert.equal(
+        sheetOf(mixed(2, 1, 1, 400), mixed(1, 9, 1)).headline,
+        'The downtime of raft when a follower is killed rose from 0 ms to 400 ms.',
+      );
+    });
+  });
+
+  it('explains the marks of its downtime in summary.md', () => {
+    const markdownOf = (of) => campaignMarkdown(summaryOf(campaign({ runs: of }), '', []));
+    const invalid = markdownOf([run({}), run({ system: 'paxos', exitCode: 1 })]);
+    assert.match(invalid, /300 ms †.*†\sNot ranked: invalid runs of paxos/s);
+    const saturated = markdownOf([run({ isSaturated: true })]);
+    assert.match(saturated, /300 ms †.*†\sNot ranked: the host was saturated/s);
+    assert.match(markdownOf([run({})]), /\*\sSignificantly less/);
+  });
+
   it('reports a gradual slowdown', () => {
     const earlier = [night(3, 500), night(2, 350), night(1, 200)];
     assert.match(sheetOf(night(4, 700), ...earlier).headline, /rose from 380 ms to 730 ms/);
@@ -100,18 +131,10 @@ describe('a campaign after earlier ones', () => {
     assert.match(sheetOf(night(2, 470), night(1, 300)).headline, /rose from 330 ms to 500 ms/);
   });
 
-  it('leaves the headline to a failure, and says whether it is new', () => {
+  it('leaves the headline to a bug', () => {
     const signatures = [{ signature: 'two leaders', tests: 1, seeds: [4] }];
     const failing = (day) => night(day, 900, { hunts: [huntOf({ valid: false, signatures })] });
-    const { headline, findings } = sheetOf(failing(3), night(1, 300));
-    assert.match(headline, /^1 failure/);
-    assert.equal(findings[0], 'Not seen in the previous campaign: raft: two leaders.');
-    assert.deepEqual(summaryOf(failing(3), '', [failing(2)]).trend.newFailures, []);
-    assert.deepEqual(summaryOf(failing(3), '', [failing(2)]).trend.returnedFailures, []);
-    assert.equal(
-      sheetOf(failing(3), night(2, 900), failing(1)).findings[0],
-      'A failure has returned, last seen on 2026-01-01: raft: two leaders.',
-    );
+    assert.match(sheetOf(failing(3), night(1, 300)).headline, /^1 new bug/);
   });
 
   it('prints the lines of evidence as lines', () => {
@@ -130,7 +153,7 @@ describe('a campaign after earlier ones', () => {
       ['downtime'],
     );
     const [[kind, raft, paxos]] = open[0].table.rows;
-    assert.deepEqual([kind, raft.text, paxos], ['kill', '700 ms', '–']);
+    assert.deepEqual([kind, raft.text, paxos], ['The leader is killed', '700 ms', '–']);
     assert.deepEqual(open[0].findings, ['No downtime under pause.']);
   });
 

@@ -3,7 +3,6 @@ import { renderCampaignHtml } from '#reports/campaign/html';
 import { campaignMarkdown } from '#reports/campaign/markdown';
 import { campaignConsole } from '#reports/campaign/text';
 import { exitCodeOf } from '#src/batch/chaos/outcome';
-import { contestOf } from '#src/batch/chaos/summary/paired-comparison';
 import { summaryOf } from '#src/batch/chaos/summary/summary';
 import { campaignSchema } from '#src/batch/formats/campaign';
 import { presentAndMissing } from '#src/batch/formats/campaign-shards';
@@ -104,60 +103,81 @@ describe('campaign: downtime comparison', () => {
       ]),
     });
 
-  it('pairs faults of the same schedule and tests for significance', () => {
-    const [all, kill] = contestOf(losses(Array.from({ length: 7 }, () => [300, 700])));
-    assert.equal(all?.kind, null);
-    assert.equal(kill?.kind, 'kill');
-    assert.deepEqual(kill?.lostMs, { raft: 2100, paxos: 4900 });
-    assert.deepEqual([kill?.less, kill?.lessOften, kill?.moreOften], ['raft', 7, 0]);
-    assert.equal(kill?.verdict, 'more-than-noise');
-  });
+  const rowsOf = (data) => summaryOf(data, '').downtime;
+  const alike = (length) => losses(Array.from({ length }, (_, i) => [300 + i, 700 + i]));
 
-  it('prints a kind of fault only if its difference is significant', () => {
-    const printed = (length) =>
-      campaignConsole(summaryOf(losses(Array(length).fill([300, 700])), '')).join('\n');
-    assert.match(printed(7), /under kill: .*raft had significantly less/);
-    assert.doesNotMatch(printed(4), /under kill/);
-    assert.match(printed(4), /over all faults: .*all clients awaited a timeout/);
-  });
-
-  it('finds no significance from one outlier or too few pairs', () => {
-    const one = contestOf(
-      losses([[300, 9000], ...Array.from({ length: 8 }, () => [400, 300] as const)]),
+  it('has one verdict on the downtime, for the chart, the terminal and the differences', () => {
+    const data = summaryOf(alike(7), '');
+    const [{ title, systems, verdict }] = data.downtime;
+    assert.deepEqual(
+      [title, systems.raft.mean, verdict.better],
+      ['the leader is killed', 303, 'raft'],
     );
-    assert.equal(one[0]?.less, 'raft');
-    assert.equal(one[0]?.verdict, 'within-noise');
-    assert.equal(
-      contestOf(losses(Array.from({ length: 4 }, () => [300, 700])))[0]?.verdict,
-      'too-few',
+    assert.deepEqual(
+      data.differences.map((row) => [row.metric, row.verdict]),
+      [['lostMs', verdict]],
+    );
+    assert.match(campaignMarkdown(data), /The leader is killed \| 303 ms \\?\*/);
+    assert.match(
+      campaignConsole(data).join('\n'),
+      /When the leader is killed, raft had significantly less downtime than paxos: 303 ms against 703 ms/,
     );
   });
 
-  it('excludes faults that did not take effect in every system', () => {
-    const missed = campaign({
-      runs: [
-        run({
-          system: 'raft',
-          faults: [fault({ lostMs: 100 }), fault({ firing: 'b', lostMs: 5000 })],
-        }),
-        run({
-          system: 'paxos',
-          faults: [fault({ lostMs: 200 }), fault({ firing: 'b', outcome: 'skipped' })],
-        }),
-      ],
+  it('finds no significance from one outlier or too few rounds', () => {
+    const outlier = losses([[300, 9000], ...Array(8).fill([400, 300])]);
+    assert.equal(rowsOf(outlier)[0].verdict.kind, 'within-noise');
+    assert.equal(rowsOf(alike(2))[0].verdict.kind, 'too-few');
+    assert.match(campaignConsole(summaryOf(alike(2), '')).join('\n'), /No difference in downtime/);
+  });
+
+  const partition = (direction) => ({
+    kind: 'partition',
+    role: 'leader cut off',
+    parameters: { kind: 'partition', direction },
+  });
+  const clock = (parameters) => ({ kind: 'clock', parameters: { kind: 'clock', ...parameters } });
+  for (const [name, one, other] of [
+    ['directions', partition('both'), partition('in')],
+    ['roles', { target: 'one', role: 'leader' }, { target: 'one', role: 'follower' }],
+    ['skews', clock({ mode: 'jump', offsetMs: 60_000 }), clock({ mode: 'drift', rate: 20 })],
+  ]) {
+    it(`gives faults of one kind with different ${name as string} a row each`, () => {
+      const faults = [
+        fault({ ...one, firing: 'a', lostMs: 2000 }),
+        fault({ ...other, firing: 'b', lostMs: 200 }),
+      ];
+      const data = summaryOf(campaign({ runs: [run({ faults })] }), '');
+      assert.deepEqual(
+        data.downtime.map(({ systems }) => systems.raft.mean),
+        [2000, 200],
+      );
+      for (const rows of [data.downtime, data.impacts])
+        assert.equal(new Set(rows.map(({ title }) => title)).size, 2);
     });
-    assert.deepEqual(contestOf(missed)[0]?.lostMs, { raft: 100, paxos: 200 });
-    assert.deepEqual(contestOf({ ...missed, systems: ['raft'] }), []);
+  }
+
+  it('does not rank a fault that did not take effect in every system', () => {
+    const runs = [
+      run({ faults: [fault({ lostMs: 100 }), fault({ firing: 'b', lostMs: 5000 })] }),
+      run({
+        system: 'paxos',
+        faults: [fault({ lostMs: 200 }), fault({ firing: 'b', outcome: 'skipped' })],
+      }),
+    ];
+    const [missed, common] = rowsOf(campaign({ runs }));
+    assert.deepEqual([missed.verdict.kind, common.systems.raft.mean], ['unlike-hits', 100]);
   });
 
-  it("excludes a fault that hit one system's leader and the other's follower", () => {
-    const hitting = (system: string, seed: number, role: 'leader' | 'follower', lostMs: number) =>
-      run({ system, seed, faults: [fault({ target: 'one', hit: [role, 'minority'], lostMs })] });
+  it("does not rank a fault that hit one system's leader and the other's follower", () => {
+    const hitting = (system: string, seed: number, role: string, lostMs: number) =>
+      run({ system, seed, faults: [fault({ target: 'one', role, lostMs })] });
     const unlike = Array.from({ length: 7 }, (_, seed) => [
       hitting('raft', seed, 'leader', 600),
       hitting('paxos', seed, 'follower', 0),
     ]);
-    assert.deepEqual(contestOf(campaign({ runs: unlike.flat() })), []);
+    const data = summaryOf(campaign({ runs: unlike.flat() }), '');
+    assert.deepEqual([data.downtime[0].verdict.kind, data.differences], ['unlike-hits', []]);
   });
 });
 
@@ -183,7 +203,7 @@ describe('campaign: the report', () => {
     assert.equal(first.replay, 'npx dissent replay store/chaos/1/real/x/1/repro.json');
     assert.equal(first.report, 'real/x/1/report.html');
     assert.equal(data.valid, false);
-    assert.match(campaignConsole(data).join('\n'), /Violation: 1 failure in 2 real runs/);
+    assert.match(campaignConsole(data).join('\n'), /Violation: 1 new bug in 2 real runs/);
   });
 
   it('ranks censored values above all observed ones', () => {
@@ -232,7 +252,8 @@ describe('campaign: the report', () => {
     const attack = '</script><img src=x onerror=alert(1)>|[x](javascript:1)\u001b[2J\n# h';
     const data = summaryOf(campaign({ runs: [run({ exitCode: 1, reasons: [attack] })] }), '');
     const text = campaignMarkdown(data);
-    assert.doesNotMatch(text, /<img|^# h/m);
+    const outsideCode = text.replace(/(?<=^###.*\n\n)( {4}.*\n)+/gm, '');
+    assert.doesNotMatch(outsideCode, /<img|^# h/m);
     assert.ok(!text.includes('\u001b'));
     assert.doesNotMatch(renderCampaignHtml(data), /<img/);
   });
@@ -334,14 +355,14 @@ describe('the ranking of a campaign', () => {
       run({ system: 'raft', seed, faults: [fault({ lostMs: 0, writeDowntimeMs: 900 })] }),
       run({ system: 'paxos', seed, exitCode, faults: [fault({ lostMs: 300 })] }),
     ]).flat();
-    return contestOf(campaign({ runs }))[0];
+    return summaryOf(campaign({ runs }), '').downtime[0].verdict;
   };
 
   it('counts write outages that reads hide', () => {
-    assert.partialDeepStrictEqual(rankOf(0), { less: 'paxos', verdict: 'more-than-noise' });
+    assert.partialDeepStrictEqual(rankOf(0), { better: 'paxos', kind: 'larger-than-noise' });
   });
 
   it('names no winner among failed runs', () => {
-    assert.equal(rankOf(1)?.verdict, 'not-ranked');
+    assert.equal(rankOf(1).kind, 'not-ranked');
   });
 });

@@ -10,7 +10,7 @@ import { runInMemory } from '#src/run/run-in-memory';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { campaign, huntOf, run } from './support.ts';
 
-const commands = commandsOf({ systems: ['./my raft.yaml'], guided: true }, {}, ['raft']);
+const commands = commandsOf({ systems: ['./my raft.yaml'], corpus: 'corpus' }, {}, ['raft']);
 const command = commands.hunt('raft', { minSuccesses: 3 }, ['kill', 'pause']);
 const inconclusive = (result) => ({ ...huntOf({ valid: 'unknown', ...result }), command });
 const summary = (parts, earlier?) => summaryOf(rebased(campaign(parts), '.', '.'), 'out', earlier);

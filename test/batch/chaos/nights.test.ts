@@ -182,7 +182,7 @@ describe('a bug that a campaign has found', () => {
     truncate(repro);
     const damaged = await project.run();
     assert.equal(damaged.exitCode, 2);
-    assert.match(damaged.text(), /Inconclusive: .* 1 earlier repro may still fail.*cannot read/s);
+    assert.match(damaged.text(), /Inconclusive: .* 1 open bug may still fail.*cannot read/s);
     using other = new Project();
     await other.run({ finds: 1 });
     fs.rmSync(other.files('sim/*/*')[0]);

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { campaignSheet } from '#reports/campaign/sheet';
 import { campaignConsole } from '#reports/campaign/text';
 import { groupNames } from '#src/batch/chaos/fault-groups';
 import { testDigestOf } from '#src/batch/chaos/options';
@@ -20,7 +19,7 @@ const replayOf = (status: string, repro = `../1/${simulated}`) => ({
       world: 'sim',
       repro,
       signature,
-      foundAt: '2026-01-01',
+      foundAt: '2025-12-31',
       group: 'everything',
       status,
       exitCode: status === 'failed' ? 3 : 0,
@@ -118,18 +117,9 @@ describe('the repros of earlier campaigns', () => {
       const data = summaryOf(campaign({ runs: [run({})], ...replayOf(status) }), '');
       return `${data.exitCode} ${campaignConsole(data)[1]}`;
     };
-    assert.match(
-      outcomeAfter('failed'),
-      /^3 Liveness failure: No new .* 1 earlier repro still fails/,
-    );
+    assert.match(outcomeAfter('failed'), /^3 Liveness failure: No new .* 1 open bug still fails/);
     assert.match(outcomeAfter('not-run'), /^0 Valid: No new failure/);
-    for (const status of ['passed', 'known'])
-      assert.match(outcomeAfter(status), /^0 Valid: No failure/);
-  });
-
-  it('have not "returned" if they failed all along', () => {
-    const earlier = [campaign(replayOf('failed')), campaign(failing)];
-    const { findings } = campaignSheet(summaryOf(campaign(failing), '', earlier));
-    assert.doesNotMatch(findings.join(), /returned/);
+    assert.match(outcomeAfter('known'), /^0 Valid: No new failure[^,]*$/);
+    assert.match(outcomeAfter('passed'), /^0 Valid: No failure.*1 bug is fixed/);
   });
 });

@@ -9,6 +9,7 @@ import { parseExpectation } from '#src/batch/failover/expectation';
 import { type FailoverRequest, failover } from '#src/batch/failover/failover';
 import { wayNames } from '#src/batch/failover/ways';
 import { readResults } from '#src/run/folder/folder';
+import { batchLinkOf } from '#test/reports/support/links';
 
 const usual: FailoverRequest = {
   systems: ['raft'],
@@ -36,10 +37,11 @@ describe('failover', () => {
 
   it('exits with 1 and keeps the run when a simulated history is not linearizable', async () => {
     const systems = ['raft:reads=local-leader,checkQuorum=false'];
-    const { result, exitCode } = await measure({ systems, ways: ['partition'], times: 2 });
+    const { folder, result, exitCode } = await measure({ systems, ways: ['partition'], times: 2 });
     assert.deepEqual([exitCode, result.valid], [exitCodes.violation, false]);
     const kept = /^Consistency violation: see (.*)\.$/.exec(result.warnings[0] ?? '')?.[1] ?? '';
     assert.equal(readResults(kept)?.valid, false);
+    assert.deepEqual(batchLinkOf(kept), ['failover measurement', join(folder, 'report.html')]);
     assert.equal(result.rows[0]?.events, 2);
   });
 

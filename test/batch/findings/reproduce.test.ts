@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { total } from '#reports/reproduced/text';
-import { firstElection } from '#src/batch/papers/first-election';
-import { linksOf } from '#src/batch/papers/graph';
-import { holdLinks } from '#src/batch/papers/held-links';
-import { experiments, results } from '#src/batch/papers/index';
-import { lostLeaders } from '#src/batch/papers/lost-leader';
-import { compared } from '#src/batch/papers/numbers';
-import { costOfElection } from '#src/batch/papers/open-entries';
+import { firstElection } from '#study/papers/first-election';
+import { linksOf } from '#study/papers/graph';
+import { holdLinks, scenarioOf } from '#study/papers/held-links';
+import { experiments, results } from '#study/papers/index';
+import { lostLeaders } from '#study/papers/lost-leader';
+import { compared } from '#study/papers/numbers';
+import { costOfElection } from '#study/papers/open-entries';
 
 describe('reproduce', () => {
   it('measures WAN latency with and without a leader', async () => {
@@ -38,9 +38,9 @@ describe('reproduce', () => {
     const plain = { preVote: false, checkQuorum: false };
     const guarded = { preVote: true, checkQuorum: false };
     const first = { nodes: 5, leader: 'n3', links };
-    assert.equal((await holdLinks(first, 'raft', plain, 1)).kind, 'livelocked');
+    assert.equal((await holdLinks(scenarioOf(first), 'raft', plain, 1)).kind, 'livelocked');
     const second = { nodes: 5, leader: 'n4', links: linksOf('1-2 2-3 1-3 2-4'), dead: 'n5' };
-    assert.equal((await holdLinks(second, 'raft', guarded, 1)).kind, 'deadlocked');
+    assert.equal((await holdLinks(scenarioOf(second), 'raft', guarded, 1)).kind, 'deadlocked');
   });
 
   it('elects no leader without randomized timeouts', async () => {

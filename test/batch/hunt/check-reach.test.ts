@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { enterCommandScope } from '#packages/core/command-scope';
-import { owedClaims } from '#src/batch/hunt/situations/claims';
+import { requiredClaims } from '#src/batch/hunt/situations/claims';
 import { strategyOf } from '#src/batch/hunt/strategies';
 import { checkersOf } from '#src/run/analyze/verdict';
 import { workloadOf } from '#src/run/folder/recorded';
@@ -125,7 +125,7 @@ describe('any 100 consecutive seeds reach every check', () => {
           const seed = gapIn(plans, reaches);
           return seed === undefined ? [] : `${name} from seed ${seed}`;
         });
-        const untested = owedClaims(subject, world).filter(({ kind }) => kind === 'liveness');
+        const untested = requiredClaims(subject, world).filter(({ kind }) => kind === 'liveness');
         assert.deepEqual(
           { gaps, untested: untested.map(({ name }) => name).toSorted() },
           { gaps: [], untested: impossible.toSorted() },

@@ -65,7 +65,7 @@ describe('sizes and limits of generated tests', () => {
     ]);
     const files = globSync(
       [
-        'src/builtin/consensus/**/*.ts',
+        '{src/builtin/consensus,study/algorithms}/**/*.ts',
         'src/builtin/node/{limits,wal,generation,compaction,driver}.ts',
       ],
       { cwd: root },

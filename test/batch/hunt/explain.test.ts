@@ -122,6 +122,16 @@ describe('the HTML report of a repro', function () {
     assert.match(results.evidence.steps[0].text, /^Background faults: .*0.0001 % are lost/);
   });
 
+  it('begins with the kills in the first start, whatever else it has', () => {
+    const crash = { kind: 'log', timeMs: 7, text: 'assertion failed' };
+    const lossy = { network: { ...defaultSimOptions.network, loss: 0.1 } };
+    for (const [steps, sim] of [[[]], [[crash]], [[crash], lossy]]) {
+      const [first, ...others] = withBackgroundFaults(steps, { startCrash: 4, sim });
+      assert.match(first.text, /killed in its first start.* before its disk call 4,/);
+      assert.deepEqual(others, withBackgroundFaults(steps, { sim }));
+    }
+  });
+
   it('does not count the empty batches of the log as discarded writes', async () => {
     const schedule = [300, 900].map((at) => ({
       at,

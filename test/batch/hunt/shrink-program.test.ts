@@ -3,7 +3,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HarnessFailure, Undecided } from '#packages/core/errors';
@@ -130,5 +130,27 @@ describe('the repro of a hunt that is shrinking', () => {
     const saved = save(() => Promise.reject(new Undecided('two runs differ')));
     await assert.rejects(saved.finish(), /two runs differ/);
     assert.equal(existsSync(saved.unshrunk.repro), false);
+  });
+
+  describe('if the run for its report differs', () => {
+    const stall = { ...original, failure: { ...original.failure, by: 'liveness' } };
+    const differs = () => Promise.reject(new Undecided('two runs differ'));
+    const finish = (shrunk) => save(async () => shrunk, differs).finish();
+
+    it('is deleted for a stall, which no other run has verified', async () => {
+      await assert.rejects(finish(stall), Undecided);
+      assert.deepEqual(readdirSync(folder), []);
+    });
+
+    it('stays for a safety violation, which shrinking has verified', async () => {
+      assert.match((await finish(original)).trouble, /could not be written \(two runs differ\)/);
+      assert.deepEqual(readdirSync(folder), ['a.repro.json']);
+    });
+
+    it('stays if an earlier hunt has saved it', async () => {
+      await save(async () => stall).finish();
+      await assert.rejects(finish(stall), Undecided);
+      assert.deepEqual(readdirSync(folder), ['a.repro.json']);
+    });
   });
 });

@@ -30,7 +30,12 @@ describe('shrinking a stall', () => {
     }
     const candidates = { run, record: run, runsPerCandidate: 1, passes: () => [{ seeds: 1 }] };
     const failed = { spec, outcome: { verdict: stalled, history: [] } };
-    const repro = await shrinkStall(failed, candidates, { budgetMs: Infinity });
+    const repro = await shrinkStall(
+      failed,
+      candidates,
+      { run, confirm: run },
+      { budgetMs: Infinity },
+    );
     assert.equal(repro.spec.recoveryTimeoutMs, recoveryTimeoutMs);
     return { kinds: kindsOf(repro.spec), longWaits };
   }

@@ -81,6 +81,13 @@ describe('shrinking a test', () => {
     assert.deepEqual(shrunk.test.sim.network, { loss: 0, duplicates: 0.1, stragglers: 0 });
   });
 
+  it('keeps the kills in the first start only if the failure needs them', async () => {
+    const shrunk = async (fails) =>
+      (await shrink({ ...base, startCrash: 3 }, { ...forever, fails })).test.startCrash;
+    assert.equal(await shrunk(async ({ startCrash }) => startCrash === 3), 3);
+    assert.equal(await shrunk(async () => true), undefined);
+  });
+
   it('keeps only the SIGTERM that the failure needs', async () => {
     const graceful = { kind: 'kill', graceMs: 500 };
     const schedule = [100, 200].map((at) => ({ ...fault(at), fault: graceful }));

@@ -6,9 +6,9 @@ import { withHeldMessages } from '#src/batch/hunt/generate/added-faults';
 import { omittedKinds } from '#src/batch/hunt/generate/declared';
 import { electionSpace } from '#src/batch/hunt/generate/election-test';
 import { huntPlanOf, planOf } from '#src/batch/hunt/generate/plan';
+import { openingSeeds, seedsInOrder } from '#src/batch/hunt/job-order';
 import { eachCounted, factsOf, searchSpace } from '#src/batch/hunt/search-coverage';
-import { openingSeeds, seedsInOrder } from '#src/batch/hunt/seed-order';
-import { owedClaims } from '#src/batch/hunt/situations/claims';
+import { requiredClaims } from '#src/batch/hunt/situations/claims';
 import { isElectionLayout } from '#src/batch/hunt/situations/situation';
 import { drawTest, strategyOf } from '#src/batch/hunt/strategies';
 import { addSystem } from '#src/systems/index';
@@ -33,28 +33,28 @@ describe('the situations of a hunt', () => {
   });
 
   it('each have a test before any has a second, and in every round', () => {
-    const owed = [...new Set(huntPlanOf(full, 'sim').round)];
-    const owedOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
-    assert.equal(owed.length, 30);
-    assert.deepEqual(owedOf(owed.length), owed);
+    const required = [...new Set(huntPlanOf(full, 'sim').round)];
+    const plannedOf = (...range) => seeds(...range).map((seed) => planOf(full, 'sim', seed).name);
+    assert.equal(required.length, 30);
+    assert.deepEqual(plannedOf(required.length), required);
     const { length } = huntPlanOf(full, 'sim').round;
     for (const from of [0, 117, 2 ** 40])
-      assert.deepEqual(new Set(owedOf(length, from)), new Set(owed));
+      assert.deepEqual(new Set(plannedOf(length, from)), new Set(required));
     for (const from of seeds(length, 1000)) {
-      const names = owedOf(16, from);
+      const names = plannedOf(16, from);
       assert.ok(new Set(names).size >= 7 && names.includes('elections'), names.join());
     }
   });
 
   it('alternate with election tests from any seed, and shards still run each seed once', () => {
-    const owed = [...new Set(huntPlanOf(full, 'sim').round)];
+    const required = [...new Set(huntPlanOf(full, 'sim').round)];
     const orderOf = (seed, runs, index = 1, of = 1) => {
       const range = { seed, runs, shard: { index, of } };
       return [...seedsInOrder(openingSeeds(full, 'sim', range), range)];
     };
     for (const from of [0, 1, 24, 1000, 2 ** 40]) {
       const names = orderOf(from, 200).map((seed) => planOf(full, 'sim', seed).name);
-      const others = owed.filter((name) => !isElectionLayout(name));
+      const others = required.filter((name) => !isElectionLayout(name));
       assert.deepEqual(
         names.slice(0, 2 * others.length).map((name) => isElectionLayout(name) || name),
         others.flatMap((name) => [name, true]),
@@ -180,7 +180,7 @@ describe('the situations of a hunt', () => {
       valid: true,
       seconds: 1,
       seedsPerSecond: 1,
-      claims: [...owedClaims(subject, 'sim'), ...more],
+      claims: [...requiredClaims(subject, 'sim'), ...more],
       tested: eachCounted(searchSpace(subject, strategyOf('bare', 'sim')), 0),
       omittedFaults: omittedKinds(subject, 'sim'),
     });

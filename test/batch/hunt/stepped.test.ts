@@ -6,8 +6,8 @@ import { excuse, excused, excusesOf } from '#packages/core/excuse';
 import { modeOf } from '#packages/core/stepped-modes';
 import { huntNotes } from '#reports/hunt/console';
 import { sumOfCoverage } from '#src/batch/formats/hunt-coverage';
-import { loopTestCost, runCost } from '#src/batch/hunt/generate/cost';
 import { attemptInLoop } from '#src/batch/hunt/loop-attempt';
+import { requiredClaims } from '#src/batch/hunt/situations/claims';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { addStepped } from '#src/systems/index';
 
@@ -22,21 +22,24 @@ function testsOf(stepped, subject = {}, { seedsOf = () => upTo(40), ...adapter }
 }
 
 const ofRound = { seedsOf: () => upTo(100) };
-const outsideLoop = { seedsOf: () => upTo(20).flatMap((i) => [500 * i + 498, 500 * i + 499]) };
 const inLoop = ({ sim }) => sim.stepLoop !== undefined;
 const faultsOf = (tests) => tests.flatMap(({ schedule }) => schedule.map(({ fault }) => fault));
 const distinct = (tests, partOf) => new Set(tests.flatMap(partOf));
 const isEpisode = ({ episode }) => episode !== undefined;
 
 describe('the tests of stepped nodes', () => {
-  it('are searches of the explorer, except for a bounded share of the estimated cost', () => {
-    assert.ok(
-      testsOf({}, {}, ofRound).every((one) => inLoop(one) && one.episode.search.episodes > 0),
-    );
-    const others = testsOf({}, {}, outsideLoop);
-    assert.ok(!others.some((one) => inLoop(one) || isEpisode(one)));
-    const cost = others.reduce((sum, one) => sum + runCost(one), 0);
-    assert.ok(cost <= 0.05 * 20 * 500 * loopTestCost, `${cost}`);
+  it('are all searches of the explorer', () => {
+    const tests = testsOf({}, {}, { seedsOf: () => [...upTo(100), 498, 499, 500, 998, 999] });
+    assert.ok(tests.every((one) => inLoop(one) && one.episode.search.episodes > 0));
+  });
+
+  it('are reported as not searched if the explorer cannot model them', () => {
+    using _ = enterCommandScope();
+    addStepped({ name: 'steps', stepped: { command: 'x' } }, 'x.yaml', 'x.yaml');
+    const required = (subject) =>
+      requiredClaims({ system: 'steps', ...subject }, 'sim').map((c) => c.name);
+    assert.ok(required({ closedLoop: true }).includes('search'));
+    assert.ok(!required({}).includes('search') && !required({}).includes('disk-errors'));
   });
 
   it('include even clusters, unless the user or the adapter has named the sizes', () => {
@@ -44,11 +47,6 @@ describe('the tests of stepped nodes', () => {
     assert.deepEqual(sizesOf(testsOf({})), new Set([3, 4, 5]));
     assert.deepEqual(sizesOf(testsOf({}, { nodes: 3 })), new Set([3]));
     assert.deepEqual(sizesOf(testsOf({}, {}, { hunt: { nodes: [3, 7] } })), new Set([3, 7]));
-  });
-
-  it('leave the loop for disk errors', () => {
-    const [first] = testsOf({}, { nemesis: ['disk', 'kill'] }, { seedsOf: () => [498] });
-    assert.ok(faultsOf([first]).some(({ mode }) => mode === 'error'));
   });
 
   it('allow only the named faults, and lose messages only if one of them does', () => {
@@ -178,7 +176,7 @@ describe('the host of a stepped program', () => {
   };
 
   /** `program` gets the mode and the seed, and returns what is special about the outcome. */
-  async function hunt(program, tests = 30, hasShim = true, followed = 0) {
+  async function hunt(program, tests = 30, hasShim = true) {
     using _ = enterCommandScope();
     const [results, runs] = [[], []];
     for (const seed of upTo(tests)) {
@@ -199,7 +197,6 @@ describe('the host of a stepped program', () => {
           run,
           () => hasShim,
           async () => 'a field',
-          seed < followed,
         ),
       );
     }
@@ -255,18 +252,35 @@ describe('the host of a stepped program', () => {
       assert.deepEqual(await modeIf(plain, running, frozen), {});
   });
 
-  it('is checked before a hunt can pass, however many restarts its tests have', async () => {
-    const firstCheck = async (followed) => {
-      const { runs } = await hunt(() => ({ faults: Array(40).fill(restart) }), 4, true, followed);
-      return runs.findIndex(({ isolated }) => isolated);
+  it('is isolated if only a process for each start ends a stall, however late', async () => {
+    using _ = enterCommandScope();
+    const stall = { by: 'liveness', name: 'stall', signature: 's' };
+    const stalled = { kind: 'failed', ...stall, symptoms: [stall], duringNs: [1e9, 60e9] };
+    // Both hosts have the same execution until 30 s.
+    const run = async ({ sim }, { endsAtNs = Infinity } = {}) => {
+      const recovers = sim.stepLoop.isolated && endsAtNs > 30e9;
+      const verdict = recovers ? { kind: 'passed' } : stalled;
+      return { verdict, faults: [], ends: [], claims: [], traceHash: verdict.kind };
     };
-    assert.deepEqual([await firstCheck(0), await firstCheck(3)], [1, 4]);
+    const spec = { system: 'raft', systemOptions: {}, seed: 1, sim: { stepLoop: {} } };
+    const ran = await attemptInLoop(
+      spec,
+      run,
+      () => true,
+      async () => undefined,
+    );
+    assert.deepEqual([modeOf(ran.spec).host, ran.outcome.verdict.kind], ['isolated', 'passed']);
+  });
+
+  it('is checked in the first test, however many restarts that has', async () => {
+    const { runs } = await hunt(() => ({ faults: Array(40).fill(restart) }), 2);
+    assert.deepEqual(runs, [{}, { isolated: true }, {}]);
   });
 
   it('is checked at once if a test fails', async () => {
     const verdict = { kind: 'failed', by: 'crash', name: 'x', signature: 'x' };
-    const { runs } = await hunt((_, seed) => seed === 1 && { verdict }, 2, true, 3);
-    assert.deepEqual(runs, [{}, {}, { isolated: true }]);
+    const { runs } = await hunt((_, seed) => seed === 1 && { verdict }, 2);
+    assert.deepEqual(runs.slice(2), [{}, { isolated: true }]);
   });
 
   it('is checked in tests with few restarts, or else a little later', async () => {

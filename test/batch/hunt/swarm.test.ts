@@ -137,6 +137,15 @@ describe('swarm tests', () => {
       );
     }
     assert.equal(omittedKinds(subject)?.['kill'], 'the adapter excludes it');
+    const young = {
+      ...yaml,
+      name: 'swarm-young',
+      excludeFaults: ['pause'],
+      implemented: 'replication',
+    };
+    const omitted = omittedKinds(register(young.name, describedSystem(young, 'kv.yaml')));
+    assert.equal(omitted?.['power-loss'], '`implemented: replication` excludes it');
+    assert.equal(omitted?.['pause'], 'the adapter excludes it');
   });
 
   it('have faults even if they are too short for one of every kind', () => {

@@ -157,9 +157,10 @@ describe('the files of a repro', () => {
   it('may be renamed, nested and saved by an editor', () => {
     const text = `\ufeff${readFileSync(hunted('a', 'kv.yaml'), 'utf8').replaceAll('\n', '\r\n')}`;
     put('b/repros/old/bom.json', text);
-    put('b/repros/utf16.json', Buffer.from(text, 'utf16le'));
     put('b/repros/notes.json', '{}');
     symlinkSync('..', at('b/repros/old/loop'));
-    assert.deepEqual(findRepros(at('b/repros')).map(tested), Array(3).fill('b/kv.yaml'));
+    assert.deepEqual(findRepros(at('b/repros')).map(tested), Array(2).fill('b/kv.yaml'));
+    put('b/wide/utf16.json', Buffer.from(text, 'utf16le'));
+    assert.throws(() => findRepros(at('b/wide')).map(tested), /utf16.json: line 1 is not UTF-8/);
   });
 });

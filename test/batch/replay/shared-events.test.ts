@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { EventCollector, lineDelay, reachedEvents } from '#src/batch/hunt/repro/shared-events';
+import { templateOf } from '#src/run/triggers/log-template';
 
 const line = (text: string) => `the log line "${text}"`;
 const call = (text: string) => `the disk call "${text}"`;
@@ -52,4 +53,44 @@ describe('the events that failing runs share', () => {
       );
     });
   }
+});
+
+describe("a log line that quotes a client's command", () => {
+  /** Whether a run with only the second line reaches the first, if calibration saw both. */
+  function standsIn(needed: string, other: string): boolean {
+    const [first = '', second = ''] = [needed, other].map((one) =>
+      line(templateOf(one)?.text ?? ''),
+    );
+    const collector = new EventCollector();
+    collector.add(runOf({ [first]: 1, [second]: 900 }, 0), Infinity);
+    collector.addFailed(runOf({ [first]: 1 }, 0));
+    assert.equal(collector.shared.steps.length, 1);
+    return reachedEvents(collector.shared, runOf({ [second]: 1 }, 0)).length > 0;
+  }
+
+  const prepare = (f: string, value: string) =>
+    `Sending Prepare(4, ${JSON.stringify(JSON.stringify({ id: 7, f, key: '9', value }))})`;
+
+  it('is the same event for every operation', () => {
+    assert.ok(standsIn(prepare('read', ''), prepare('write', '3')));
+    assert.ok(standsIn('proposing read/7.31/k0', 'proposing cas/7.32/k0/1/2'));
+    assert.ok(standsIn("got {'op': 'GET'} from n1", "got {'op': 'PUT', 'value': 1} from n2"));
+  });
+
+  it('is the same event wherever its template is cut', () => {
+    for (let length = 0; length < 100; length += 1) {
+      const padded = (text: string) => `${'x'.repeat(length)} ${text}`;
+      assert.ok(standsIn(padded(prepare('read', '')), padded(prepare('write', '3'))), `${length}`);
+    }
+  });
+
+  it('differs from a line of other code', () => {
+    const read = prepare('read', '');
+    assert.ok(!standsIn(read, read.replace('Prepare', 'Propose')));
+    assert.ok(!standsIn('read the snapshot', 'write the snapshot'));
+    assert.ok(!standsIn('served {"f":"read"} by lease', 'served {"f":"read"} by quorum'));
+    assert.ok(!standsIn('served read/7.31/k0 by lease', 'served read/7.31/k0 by quorum'));
+    assert.ok(!standsIn('{"f":"read","msg":"by lease"}', '{"f":"read","msg":"by quorum"}'));
+    assert.ok(!standsIn('sent {"type":"snapshot"}', 'sent {"type":"append"}'));
+  });
 });

@@ -48,7 +48,7 @@ describe('the calibration of a repro', () => {
     assert.ok(missedByDefault < 30, `${missedByDefault} of 1000`);
   });
 
-  it('is not needed for other seeds, except in an older repro of a built-in algorithm', () => {
+  it('is not needed for other seeds', () => {
     const repros = [
       { spec },
       { spec, unshrunk: partsOf(spec) },
@@ -56,7 +56,7 @@ describe('the calibration of a repro', () => {
     ];
     assert.deepEqual(
       repros.map((repro) => variationOf(repro, 1).seed === spec.seed),
-      [true, false, false],
+      [false, false, false],
     );
   });
 

@@ -8,6 +8,7 @@ import { faults } from '#nemesis/index';
 import { readAmount } from '#reports/kit/amount';
 import { type SweepRequest, sweep } from '#src/batch/sweep/sweep';
 import { readResults } from '#src/run/folder/folder';
+import { batchLinkOf } from '#test/reports/support/links';
 
 const usual: SweepRequest = {
   system: 'raft',
@@ -49,11 +50,12 @@ describe('sweep', () => {
       to: '99%',
       runs: 1,
     };
-    const { result, exitCode } = await sweep({ ...usual, ...stale }, { store });
+    const { folder, result, exitCode } = await sweep({ ...usual, ...stale }, { store });
     assert.deepEqual([exitCode, result.valid], [1, false]);
     const kept = result.points[0]?.violation ?? '';
     assert.deepEqual(result.warnings, [`Consistency violation: see ${kept}.`]);
     assert.equal(readResults(kept)?.valid, false);
+    assert.deepEqual(batchLinkOf(kept), ['sweep', join(folder, 'report.html')]);
   });
 
   it('rejects faults without an intensity, and invalid ranges', async () => {

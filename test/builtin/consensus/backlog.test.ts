@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { defaultLimits } from '#src/builtin/consensus/algorithm';
 import { Backlog } from '#src/builtin/consensus/backlog';
 import { defaultInternalLimits, maxRequestBytes } from '#src/builtin/consensus/limits';
-import { viewstampedOptions } from '#src/builtin/consensus/viewstamped/options';
-import { createViewstamped } from '#src/builtin/consensus/viewstamped/viewstamped';
 import { fitsFrame } from '#src/builtin/node/frames';
+import { viewstampedOptions } from '#study/algorithms/viewstamped/options';
+import { createViewstamped } from '#study/algorithms/viewstamped/viewstamped';
 import { Node, run } from './omni-paxos/nodes.ts';
 
 const members = ['n1', 'n2', 'n3'];

@@ -9,12 +9,12 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInput } from '#packages/core/errors';
 import { renderScenario } from '#reports/scenario/html';
-import { expectForms, parseExpectation } from '#src/builtin/scenario/expectations';
-import { parseStep, stepForms, type Vocabulary } from '#src/builtin/scenario/grammar';
-import { narrate } from '#src/builtin/scenario/narrate';
-import { parseScenario } from '#src/builtin/scenario/parse';
-import { playScenario } from '#src/builtin/scenario/play';
-import { hasTraits, scenarioSystems, systemsWith } from '#src/builtin/scenario/systems';
+import { expectForms, parseExpectation } from '#study/scenario/expectations';
+import { parseStep, stepForms, type Vocabulary } from '#study/scenario/grammar';
+import { narrate } from '#study/scenario/narrate';
+import { parseScenario } from '#study/scenario/parse';
+import { playScenario } from '#study/scenario/play';
+import { hasTraits, scenarioSystems, systemsWith } from '#study/scenario/systems';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const files = globSync('examples/scenarios/*.yaml', { cwd: root }).sort();
@@ -142,7 +142,7 @@ describe('scenario steps', () => {
   });
 
   it('the first scenario of the documentation plays, and every kind of message is named there', () => {
-    const docs = readFileSync(`${root}/docs/scenarios.md`, 'utf8');
+    const docs = readFileSync(`${root}/docs/algorithms.md`, 'utf8');
     const first = /```yaml\n([\s\S]*?)```/.exec(docs)?.[1];
     assert.ok(first !== undefined && play(first).passed);
     assert.equal(play(`${first}  - expect: A knows Apple\n`).passed, false);

@@ -3,13 +3,14 @@ import fc from 'fast-check';
 import type { CutStyle, Link, LinkQuality } from '#nemesis/world/world';
 import { HarnessFailure } from '#packages/core/errors';
 import { stream } from '#packages/core/random/random';
+import { checkLostResponses } from '#src/adapter/lost-answers';
 import {
   desiredState,
   type LineState,
   stateText,
   strongest,
 } from '#src/cluster/network/line-state';
-import { type LineProxy, proxiedLines } from '#src/cluster/network/lines';
+import { type LineProxy, proxiedLines, reconcile } from '#src/cluster/network/lines';
 import { linksOver } from '#src/cluster/network/links';
 import { passMs, stallMs } from '#src/cluster/network/stalls';
 
@@ -371,4 +372,25 @@ describe('links', () => {
       ],
     );
   });
+});
+
+describe("the check of an adapter's lost responses", () => {
+  for (const call of ['removeToxic', 'setToxic', 'setEnabled'] as const) {
+    it(`replaces a proxy on which ${call} hangs, and leaves it open`, async () => {
+      const { proxy, calls, seen } = memoryProxy(false);
+      const hanging = { ...proxy, [call]: () => Promise.reject(new HarnessFailure('no answer')) };
+      const cluster = {
+        nodes: ['n1'],
+        leaders: async () => ['n1'],
+        setClientLine: (node, state) => reconcile(hanging, node, state),
+      };
+      const session = {
+        dial: async () => ({ invoke: async () => 'done' }),
+        marker: { write: (value) => value },
+      };
+      assert.equal(await checkLostResponses('adapter.ts', cluster, session), true);
+      assert.ok(calls.includes('renew'), calls.join());
+      assert.equal(seen(), 'open');
+    });
+  }
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dissentInProcess } from '#test/support/command';
@@ -17,7 +17,7 @@ replica.serve((command) => {
 });`;
 
 describe('a simulated comparison of a library that reports no roles', () => {
-  it('takes them from its messages, and divides its downtime into phases', async () => {
+  it('takes them from its messages, has phases of downtime, and does not rank unequal work', async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'dissent-roles-'));
     const cwd = folder.path;
     const library = join(import.meta.dirname, '../../../examples/basic-raft/src');
@@ -28,10 +28,21 @@ describe('a simulated comparison of a library that reports no roles', () => {
     const kill = [{ at: 1000, for: 3000, target: 'leader', fault: { kind: 'kill' } }];
     writeFileSync(join(cwd, 'kill.json'), JSON.stringify(kill));
     const line =
-      'compare ./dissent.yaml raft --world sim --nodes 3 --schedule kill.json --time 6 --rate 10 --rounds 1 --seed 3';
+      'compare ./dissent.yaml raft --world sim --nodes 3 --schedule kill.json --time 6 --rate 40 --rounds 1 --seed 3';
     const { all, exitCode } = await dissentInProcess(line.split(' '), { cwd });
     assert.equal(exitCode, 0, all);
     assert.match(all, /inferred: who leads basic-raft/);
     assert.doesNotMatch(all, /No phases of downtime|is unknown/);
+    // Its glue sends reads through the log, and the built-in Raft does not.
+    const { table, unequalWork } = JSON.parse(
+      readFileSync(join(cwd, 'store/latest/results.json'), 'utf8'),
+    );
+    assert.match(unequalWork, /^Reads add entries to the log of basic-raft, but not of raft/);
+    const kindOf = (name) => table.find(({ metric }) => metric === name).verdict.kind;
+    assert.deepEqual(['bytesPerOp', 'latencyDuringP50Ms', 'lostMs'].map(kindOf), [
+      'not-ranked',
+      'not-ranked',
+      'too-few',
+    ]);
   });
 });

@@ -4,9 +4,9 @@ import type { Page } from 'playwright-core';
 import { renderCompareHtml } from '#reports/compare/html';
 import { renderHtml } from '#reports/kit/html';
 import { renderScenario } from '#reports/scenario/html';
-import { parseScenario } from '#src/builtin/scenario/parse';
-import { playScenario } from '#src/builtin/scenario/play';
-import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
+import { parseScenario } from '#study/scenario/parse';
+import { playScenario } from '#study/scenario/play';
+import { pagesInBrowser } from '../../reports/support/browser.ts';
 import { syntheticReport } from '../../reports/support/synthetic.ts';
 import { syntheticCompare } from '../../reports/support/synthetic-compare.ts';
 
@@ -42,6 +42,21 @@ describe('reports: view state in the URL', () => {
     await page.getByRole('button', { name: 'Show all' }).click();
     await waitForFragment(page, 'time=', false);
     assert.deepEqual(complaints, []);
+  });
+
+  it('follows a link that is opened before the last change has reached the URL', async () => {
+    const page = await open(renderHtml(syntheticReport({ verdict: 'violation', seconds: 8 })));
+    // The page's timers wait until both the click and the navigation have happened.
+    const fragment = await page.evaluate(`(() => {
+      const [due, original] = [[], setTimeout];
+      window.setTimeout = (run) => due.push(run);
+      [...document.querySelectorAll('button')].find((one) => /^fail/.test(one.innerText)).click();
+      location.hash = 'hide=ok';
+      window.setTimeout = original;
+      for (const run of due) run();
+      return [due.length > 0, location.hash];
+    })()`);
+    assert.deepEqual(fragment, [true, '#hide=ok']);
   });
 
   it('restores the zoom and expanded sections of a comparison', async () => {
@@ -86,16 +101,10 @@ describe('reports: view state in the URL', () => {
     assert.deepEqual(complaints, []);
   });
 
-  it('accepts the space-time links of earlier versions, and ignores malformed fragments', async () => {
+  it('ignores malformed fragments', async () => {
     const page = await open(renderHtml(syntheticReport({ verdict: 'violation', seconds: 8 })));
     const url = page.url();
-    for (const name of ['nodes', 'nodes-3120']) {
-      await reopened(page, `${url}#${name}=1000-1500&${name}.hide=x`);
-      await drawn(page);
-      assert.equal(await page.innerText('.range'), 'Showing 500 ms from 1.000 s');
-      assert.ok(Math.abs((await page.locator('#events').boundingBox()).y) < 200);
-    }
-    await reopened(page, `${url}#nodes=7-x&time=%E0%A4&hide=%25E0`);
+    await reopened(page, `${url}#events&time=%E0%A4&hide=%25E0`);
     assert.ok(await page.locator('#events').isVisible());
     assert.deepEqual(complaints, []);
   });

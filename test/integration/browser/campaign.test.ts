@@ -40,19 +40,18 @@ describe('reports: campaign report in a browser', () => {
 
   it('leads with the failures and their replay commands, and shows downtime', async () => {
     const page = await open(sample(), 1200);
-    assert.match(await page.locator('h1').innerText(), /^Violation 2 failures in 16 real runs and/);
+    assert.match(await page.locator('h1').innerText(), /^Violation 2 new bugs in 16 real runs and/);
     const failures = page.locator('#failures .card');
     assert.equal(await failures.count(), 2);
     assert.match(await failures.first().innerText(), /npx dissent replay store\/chaos\/1\/sim/);
     const chart = await page.locator('#downtime').boundingBox();
     assert.ok(chart.y + chart.height <= 900, JSON.stringify(chart));
-    assert.match(await page.locator('#downtime').innerText(), /kill\s+300 ms.*700 ms/s);
-    assert.equal(await page.locator('#contest table').isVisible(), false);
-    await openAll(page);
     assert.match(
-      await page.locator('#contest').innerText(),
-      /raft 2\.4 s and paxos 5\.6 s; not ranked/,
+      await page.locator('#downtime').innerText(),
+      /is killed\s+300 ms †.*700 ms †.*Not ranked: invalid runs of paxos/s,
     );
+    assert.equal(await page.locator('#impacts table').isVisible(), false);
+    await openAll(page);
     assert.equal(await page.locator('#runs a').count(), 16);
     assert.equal(
       await page.locator('#runs a').first().getAttribute('href'),
@@ -62,24 +61,6 @@ describe('reports: campaign report in a browser', () => {
     assert.match(await page.locator('#points').innerText(), /raft\.never\s+never/);
     assert.doesNotMatch(await page.locator('main').innerText(), /NaN|undefined|Infinity/);
     assert.deepEqual(complaints, []);
-    await page.close();
-  });
-
-  it('plots the coverage of guided hunts', async () => {
-    const curve = [
-      [0, 0],
-      [10, 900],
-      [60, 1500],
-    ];
-    const guidance = [{ features: 1500, loaded: 0, kept: 9, curve }];
-    const page = await open(campaign({ hunts: [huntOf({ guidance })] }), 1200);
-    await openAll(page);
-    const label = await page.locator('#features').getByRole('img').getAttribute('aria-label');
-    assert.match(label, /^Up to 1\s500 states in /);
-    const heights = await page.evaluate(
-      "[...document.querySelectorAll('#features .system-0 path')].map((one) => one.getBBox().height)",
-    );
-    assert.ok(Math.max(...heights) > 100, 'the curve');
     await page.close();
   });
 

@@ -11,7 +11,13 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { dissentInProcess } from '#test/support/command';
 import { useWarmWorker } from '#test/support/warm-worker';
-import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
+import {
+  assertFits,
+  drawn,
+  laptop,
+  pagesInBrowser,
+  printed,
+} from '../../reports/support/browser.ts';
 
 const markup = '</script><img src=x onerror=console.log(1)>';
 
@@ -183,6 +189,49 @@ describe('the report of a failure', () => {
     assert.equal(await endMs(), 9e5);
     await long.click('.scrub-zoom');
     assert.ok((await endMs()) < 3e5);
+  });
+
+  it('has room for its messages on a low laptop, keeps a filter, and prints', async () => {
+    const low = await open(readFileSync(join(folder, 'report.html'), 'utf8'), { viewport: laptop });
+    await drawn(low);
+    const { y, height } = await low.locator('.seq').boundingBox();
+    assert.ok(Math.min(height, laptop.height - y) > 250, `${height} px at ${y}`);
+    await low.getByRole('tab', { name: 'Events' }).click();
+    const node = low.locator('.events').getByLabel('Node', { exact: true });
+    await node.selectOption('n3');
+    for (const key of '[[[[]]') await low.press('body', key);
+    assert.equal(await node.inputValue(), 'n3');
+    assert.match((await printed(low)).text, /Settings of the system/);
+    await assertFits(low);
+  });
+
+  it('keeps every filter when a key or a tab moves the cursor', async () => {
+    const own = await open(readFileSync(join(folder, 'report.html'), 'utf8'), { viewport });
+    const tab = own.getByRole('tab', { name: 'Events' });
+    const step = own.locator('.step-liveness', { hasText: 'rejected' });
+    await step.click();
+    await tab.click();
+    const search = own.getByRole('searchbox');
+    await search.fill('no such event');
+    await own.getByRole('tab', { name: 'Metrics' }).click();
+    await tab.click();
+    assert.equal(await search.inputValue(), 'no such event');
+    assert.match(await own.textContent('.stepper code'), /success=false/);
+    await search.fill('');
+    const kind = own.locator('.event-controls').getByLabel(/messages/);
+    await kind.uncheck();
+    for (const key of ['[', ']']) await tab.press(key);
+    assert.match(await own.textContent('.stepper code'), /success=false/);
+    assert.equal(await kind.isChecked(), false);
+  });
+
+  it('moves the cursor to a fault that it shows on the timeline', async () => {
+    const own = await open(readFileSync(join(folder, 'report.html'), 'utf8'), { viewport });
+    await own.getByRole('tab', { name: 'Metrics' }).click();
+    await own.getByRole('button', { name: 'Show fault 1 in the charts' }).click();
+    const atMs = Number(await own.getByRole('slider').getAttribute('aria-valuenow'));
+    assert.equal(atMs, (await readReport(folder)).results.faults[0].startMs);
+    assert.match(await own.innerText('#status'), /isolated|cut off|partition/);
   });
 
   it('keeps markup in every part of the state as text, and fits a phone', async () => {

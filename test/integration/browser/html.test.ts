@@ -237,9 +237,7 @@ describe('reports: html in a browser', () => {
     await page.emulateMedia({ colorScheme: 'light' });
     assert.equal(await background(), 'rgb(247, 247, 245)');
     // The canvases are repainted in the next frame.
-    for (let frames = 0; frames < 100 && (await pixels(page, 1, 'ok')) < 2000; frames += 1) {
-      await page.waitForTimeout(20);
-    }
+    await drawn(page);
     assert.ok((await pixels(page, 1, 'ok')) > 2000);
     await page.emulateMedia({ colorScheme: 'dark' });
     assert.ok((await page.pdf()).length > 10_000);

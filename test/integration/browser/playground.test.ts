@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import { recordRepro } from '#src/batch/hunt/builtin/record-repro';
-import { renderPlayground } from '#src/builtin/playground/html';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { renderPlayground } from '#study/playground/html';
 import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 
 const html = (): string => renderPlayground({ title: 'Playground', endMs: 0, atMs: 0, cuts: [] });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { closePages, sharedBrowser } from '#checkers/porcupine-ts/test/support/browser';
+import { closePages, patienceMs, sharedBrowser } from '#packages/porcupine-ts/test/support/browser';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { StoreIndex } from '#src/store/store-index';
@@ -46,6 +46,7 @@ describe('reports: store index in a browser', () => {
   async function open(address: string, width: number): Promise<Page> {
     assert.ok(browser !== undefined && server !== undefined);
     const page = await browser.newPage({ viewport: { width, height: 900 } });
+    page.setDefaultTimeout(patienceMs);
     page.on('console', (message) => complaints.push(`console: ${message.text()}`));
     page.on('pageerror', (error) => complaints.push(`error: ${error.message}`));
     await page.goto(`${server.url}${address}`);

@@ -22,6 +22,7 @@ import { loadPartsIfPresent } from '#src/run/spec/parts';
 import { checkSimulation } from '#src/run/validate/simulation-check';
 import { dissentInProcess } from '#test/support/command';
 import { useWarmWorker } from '#test/support/warm-worker';
+import { needCompose } from './need-compose.ts';
 
 /** Every node has its own data, so every test has a stale read. */
 const server = `import { createServer } from 'node:http';
@@ -112,7 +113,8 @@ describe('a project', () => {
     assert.equal(readdirSync(at('regressions')).length, 2);
   });
 
-  it('is drafted from its Compose file, and gets a repro from the smoke test', async () => {
+  it('is drafted from its Compose file, and gets a repro from the smoke test', async function () {
+    needCompose.call(this);
     const service = (n: number) =>
       `  kv${n}: { image: node, volumes: ['..:/app'], expose: [80], command: node /app/source.mjs 0.0.0.0 80 }`;
     rmSync(at('dissent.yaml'));
@@ -203,7 +205,8 @@ describe('a project', () => {
   ] as const) {
     it(`gets ${declares ? 'a' : 'no'} delete from init${flags} for ${route}`, async () => {
       writeFileSync(at('src/go.mod'), 'module kv\n');
-      writeFileSync(at('src/main.go'), `package main\nfunc main() { handle(${route}) }\n`);
+      const main = `func main() { handle("GET /kv/{key}"); handle(${route}); http.ListenAndServe(":8080", nil) }`;
+      writeFileSync(at('src/main.go'), `package main\n${main}\n`);
       assert.equal((await dissent(`init${flags}`)).exitCode, 0);
       const draft = readFileSync(at('src/dissent.yaml'), 'utf8');
       assert.equal(/^ {2}(?:delete:|operations: .*delete])/m.test(draft), declares, draft);

@@ -23,7 +23,7 @@ describe('dissent report', () => {
         'failover raft --ways kill --times 2',
         'sweep raft --fault slow-link --from 1ms --to 5ms --runs 1',
         'chaos raft --world sim --groups processes --minutes 0.03 --workers 1',
-        'hunt raft --guided --runs 2 --workers 1',
+        'hunt raft --runs 2 --workers 1',
         'hunt raft --system-options {"reads":"local-leader","checkQuorum":false} --nemesis partition --workload register --workers 1 --shrink-budget 1',
       ].map(dissent),
     );

@@ -11,7 +11,7 @@ import { openGuide } from './guide.ts';
  */
 const withFlags = (flags: Record<string, string>) => (markdown: string) =>
   markdown.replace(
-    /^dissent (hunt|shrink|replay$).*/gm,
+    /^dissent (hunt|shrink|chaos|replay$).*/gm,
     (line, name) => `${line} --workers 1 ${flags[name]}`,
   );
 
@@ -23,38 +23,44 @@ describe('the guide', () => {
     this.timeout(3_000_000);
     const { folder, reader, follow } = await openGuide(this);
     const last = (pattern: RegExp) => [...reader.printed.matchAll(pattern)].at(-1)?.[1];
-    const verify = (part: number, flags: Record<string, string>) =>
-      follow('verify', (page) =>
-        withFlags(flags)(page.split(/^## Hunt with all faults|^`Storage::append`/m)[part]),
-      );
 
-    // real/guide.test.ts has the smoke test.
-    await follow('connect', (page) => page.split('## Validate it')[0]);
-    await follow('declare');
-    await follow('hunt', withFlags({ hunt }));
-    await follow('debug', (page) =>
+    await follow('Connect it');
+    // The hunt finds the bug from any seed, but soonest from this one.
+    await follow('Find a bug', withFlags({ hunt: `${hunt} --seed 40` }));
+    await follow('Find its cause', (page) =>
       page.replace(/^voter=n\d/m, `voter=${last(/^ +(n\d) voted for both/gm)}`),
     );
     // Calibrating the rare first bug takes hundreds of runs, so only the second is calibrated.
-    await verify(0, { shrink: '--time-budget 0.001', replay: '--variations 1' });
-    await verify(1, { hunt, shrink: '--time-budget 45m' });
+    const uncalibrated = { shrink: '--time-budget 0.001', replay: '--variations 1' };
+    await follow('Verify the fix', withFlags(uncalibrated));
+    await follow('Hunt with all faults', withFlags({ hunt, shrink: '--time-budget 45m' }));
     const variations = `--variations=${last(/the replay of a fix \D+(\d+)/g)}`;
-    await verify(2, { hunt: `${hunt} --runs 3`, replay: variations });
-    await follow('ci', (page) =>
-      page.replace('["replay"]', `["replay", "--workers=1", "${variations}"]`),
+    await follow('Run a suite on every commit', (page) =>
+      page
+        .replace('"replay"', `"replay --workers=1 ${variations}"`)
+        .replace('--runs 100', '--runs 4 --workers 1 --nodes 3 --nemesis kill --rate 20 --time 3'),
+    );
+    const chaos = '--minutes 0.05 --groups processes --seed 1';
+    await follow('Run a campaign every night', withFlags({ chaos }));
+    await follow('Get a scorecard', (page) =>
+      // A downtime's unit depends on the seed.
+      page
+        .replace('--nemesis standard', '--scenario leader-killed,quorum-loss --rate 20 --seed 1')
+        .replace(/recovers: [\d.]+ m?s/g, 'recovers: …'),
     );
 
     assert.match(reader.printed, /calibrated: \d+ of.*chance of a miss about/s);
-    const read = (file: string) => parse(readFileSync(join(folder, 'tinyraft', file), 'utf8'));
-    assert.deepEqual(read('dissent.yaml'), {
-      ...read('finished.yaml'),
-      known: 'known-failures.txt',
-    });
-    assert.match(JSON.stringify(read('repros/lost-entry.repro.json').spec.schedule), /power-loss/);
+    const repro = readFileSync(join(folder, 'tinyraft/repros/lost-entry.repro.json'), 'utf8');
+    assert.match(JSON.stringify(JSON.parse(repro).spec.schedule), /power-loss/);
+  });
+
+  it("has a workflow with the Action's inputs", () => {
+    const [, workflow] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/github-action.md', 'utf8'));
     const { inputs } = parse(readFileSync('action.yml', 'utf8'));
-    const step = read('.github/workflows/dissent.yml').jobs.dissent.steps.at(-1);
-    for (const name of Object.keys(step.with)) assert.ok(name in inputs, name);
-    // Last, because it changes the finished adapter.
-    await follow('protocol');
+    const names = Object.keys(parse(workflow).jobs.dissent.steps.at(-1).with);
+    assert.deepEqual(
+      names.filter((name) => !(name in inputs)),
+      [],
+    );
   });
 });

@@ -1,23 +1,29 @@
-/** The reader of the guide, with tinyraft's dependencies already compiled. */
+/** The reader of the guide, whose builds share their compiled dependencies. */
 
+import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
-import { execa } from 'execa';
 import { Reader } from './reader.ts';
 import { unpacked } from './unpacked.ts';
 
-/** Cargo locks it, so both pools share one build. */
-const target = resolve('.cache', `tinyraft-${process.getuid?.()}`);
+/** Cargo locks it, so both pools can use it. */
+const builds = resolve('.cache', `tinyraft-${process.getuid?.()}`);
 
+/** Follows the guide's introduction. `follow` then takes the sections, by their headings. */
 export async function openGuide(test: Mocha.Context) {
   const { folder, home } = unpacked(test, ['cargo', 'gdb']);
-  await execa({ cwd: 'examples/tinyraft' })`cargo build --target-dir ${target}`;
-  const reader = new Reader(folder, { CARGO_TARGET_DIR: undefined, TARGET: target });
+  const reader = new Reader(
+    folder,
+    { CARGO_TARGET_DIR: undefined, CARGO_BUILD_BUILD_DIR: builds },
+    { msPerRun: 500 },
+  );
   test.test.parent.afterAll(() => reader.stop());
-  const follow = (chapter: string, adapt = (markdown: string) => markdown) =>
-    reader.follow(`docs/guide-${chapter}.md`, (markdown) =>
-      adapt(markdown)
-        .replaceAll('$HOME/dissent', home)
-        .replace(/cd tinyraft$/m, '$& && cp -aT "$TARGET" target'),
-    );
+  const follow = (heading: string, adapt = (markdown: string) => markdown) =>
+    reader.follow('docs/guide-raft.md', (page) => {
+      const section = page.split(/^##? (?=[A-Z])/m).find((one) => one.startsWith(`${heading}\n`));
+      assert.ok(section, heading);
+      const withoutOtherTabs = section.replace(/^### Go\n.*?<!-- end of tabs -->/ms, '');
+      return adapt(withoutOtherTabs).replaceAll('$HOME/dissent', home);
+    });
+  await follow('Test your Raft');
   return { folder, reader, follow };
 }

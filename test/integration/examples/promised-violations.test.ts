@@ -21,8 +21,8 @@ describe('violations that the manual promises', () => {
   after(() => store.remove());
 
   for (const { page, flag } of [
-    { page: 'docs/pbft.md', flag: '--unsafe-liars' },
-    { page: 'docs/raft.md', flag: '--reads lease' },
+    { page: 'docs/algorithms.md', flag: '--unsafe-liars' },
+    { page: 'docs/algorithms.md', flag: '--reads lease' },
   ]) {
     it(`${page}: ${flag}`, async () => {
       const run = await dissentInProcess([...commandIn(page, flag), '--out', store.path]);

@@ -2,14 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { Reader } from './reader.ts';
-import { installed, unpacked } from './unpacked.ts';
+import { unpacked } from './unpacked.ts';
 
-const toolsByLanguage = { Go: ['go'], Java: ['javac', 'mvn'], Python: ['python3'] };
+const toolsByLanguage = { Go: ['go'], Java: ['javac', 'mvn'], Python: ['python3'], JavaScript: [] };
 
 /** Removes the tabs whose heading does not name the language. */
 const withTabsOf = (language: string, markdown: string): string =>
   markdown.replace(/^### (.*)\n[\s\S]*?(?=^### |^<!-- end of tabs)/gm, (tab, heading: string) =>
-    heading.includes(language) ? tab : '',
+    heading.split(/\W+/).includes(language) ? tab : '',
   );
 
 /** A few operations on one key show a stale read soonest. */
@@ -17,6 +17,7 @@ const smallTests = `--workers 1 --time 4s --rate 40 --clients 6 --workload regis
 
 for (const [language, tools] of Object.entries(toolsByLanguage)) {
   describe(`the quick start for ${language}`, () => {
+    const bug = language === 'JavaScript' ? 'checker linearizable' : 'stale read';
     let reader: Reader | undefined;
     afterEach(() => {
       reader?.stop();
@@ -42,30 +43,11 @@ for (const [language, tools] of Object.entries(toolsByLanguage)) {
     }
 
     it('finds the bug', async function () {
-      assert.match(await follow(this, ['Validate', 'Fix', 'Test failover']), /stale read/);
+      assert.match(await follow(this, ['Validate', 'Fix', 'Test failover']), new RegExp(bug));
     });
 
     it('validates the adapter, finds the bug and fixes it @nightly', async function () {
-      assert.match(await follow(this, []), /stale read.*1 passed/s);
+      assert.match(await follow(this, []), new RegExp(`${bug}.*1 passed`, 's'));
     });
   });
 }
-
-describe('the quick start for JavaScript', () => {
-  async function followUntil(heading: string): Promise<string> {
-    const reader = new Reader(installed());
-    try {
-      await reader.follow('docs/quick-start-javascript.md', (markdown) =>
-        markdown.split(`## ${heading}`)[0].replace(/^npx dissent hunt.*/m, `$& ${smallTests}`),
-      );
-      return reader.printed;
-    } finally {
-      reader.stop();
-    }
-  }
-
-  it('finds the bug', async () => assert.match(await followUntil('Fix'), /checker linearizable/));
-
-  it('finds the bug and fixes it @nightly', async () =>
-    assert.match(await followUntil('Your own service'), /✗.*1 passed/s));
-});

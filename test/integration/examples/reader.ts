@@ -87,7 +87,8 @@ npx() { "$@"; }
 export class Reader {
   /** The standard output of all commands so far. */
   printed = '';
-  #errors = '';
+  /** The standard error of all commands so far. */
+  errors = '';
   #directory: string;
   readonly #folder: string;
   readonly #shell: ChildProcessWithoutNullStreams;
@@ -108,7 +109,7 @@ export class Reader {
       this.printed += text;
     });
     this.#shell.stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.#errors += text;
+      this.errors += text;
     });
   }
 
@@ -133,7 +134,7 @@ export class Reader {
       const [cwd, ...args] = line.split('\0').slice(0, -1);
       const { stdout, stderr, exitCode } = await dissentInProcess(args, { ...options, cwd });
       this.printed += stdout;
-      this.#errors += stderr;
+      this.errors += stderr;
       channel.write(`${exitCode}\n`);
     }
   }
@@ -149,13 +150,13 @@ export class Reader {
     const start = this.printed.length;
     const output = () => this.printed.slice(start);
     const end = () => /block ended with (\d+) in (.*)\n/.exec(output());
-    this.#errors = '';
+    const earlierErrors = this.errors.length;
     this.#shell.stdin.write(
       `{\n${commands}} <<'INPUT'\n${input}INPUT\necho "block ended with $? in $PWD"\n`,
     );
     while (end() === null && this.#isRunning) await delay(50);
 
-    const transcript = `${commands}\n${output()}${this.#errors}`;
+    const transcript = `${commands}\n${output()}${this.errors.slice(earlierErrors)}`;
     const [, status, directory] = end() ?? assert.fail(transcript);
     this.#directory = directory;
     assert.match(output(), pattern, transcript);

@@ -30,6 +30,7 @@ async function follow(page: string, adapt = shortened): Promise<string> {
   ];
   try {
     await reader.follow(page, (markdown) => ['```sh', ...setup, '```', adapt(markdown)].join('\n'));
+    if (page === 'README.md') assert.doesNotMatch(reader.printed + reader.errors, /warning:/i);
     return reader.printed;
   } finally {
     reader.stop();
@@ -43,57 +44,43 @@ describe('the README', () => {
 
   it('runs from its first block to its last', async () => {
     // The gate itself runs `npm ci` and `npm test` in the checkout, and `sim-stepped/real` the
-    // campaign on real processes.
+    // campaign on real processes. The next test has all scenarios.
     const printed = await follow('README.md', (text) =>
       text
         .replace(/^```sh\nnpm ci .*?^```$/ms, '')
-        .replace(/^npx dissent chaos .*--world real.*/m, ':'),
+        .replace(/^npx dissent chaos .*--world real.*/m, ':')
+        .replace(
+          '--nemesis standard',
+          '--scenario constrained-election --time 10 --rate 40 --seed 1',
+        ),
     );
-    assert.match(printed, /pass 1\n.*small-raft and paxos: linearizable.*✓ Linearizable/s);
+    assert.match(
+      printed,
+      /pass 1\n.*constrained-election +down until healed +recovers.*✓ Linearizable/s,
+    );
     assert.match(printed, /✗ Invariant violated: up-to-date-vote.*Vote term=\d+ granted=true/s);
     const [, line] = /sent Vote to n\d at raft\.ts:(\d+)/.exec(readFileSync('README.md', 'utf8'));
     assert.match(printed, new RegExp(`sent Vote to n\\d at raft\\.ts:${line}\\b`));
   });
 
-  // Simulated, because the real comparison takes two minutes.
-  it('npm start compares both algorithms under partitions, crashes and clock skew', async () => {
+  // Simulated, because the real scorecard takes over three minutes.
+  it('npm start tests both algorithms in every scenario, and tells them apart', async () => {
     const { start } = JSON.parse(readFileSync('package.json', 'utf8')).scripts;
     const line = start.replace('node bin/dissent.js ', '');
-    const { exitCode, stdout } = await run(
-      `${line} --world sim --rounds 2 --nodes 3 --rate 20 --json`,
-    );
+    const { exitCode, stdout, stderr } = await run(`${line} --world sim --rounds 1 --json`);
     assert.equal(exitCode, 0, String(stdout));
-    const { systems, table } = JSON.parse(String(stdout));
-    assert.deepEqual(systems, ['raft', 'paxos']);
-    for (const kind of ['partition', 'kill', 'clock']) {
-      assert.ok(
-        table.some(({ fault }) => fault === kind),
-        kind,
-      );
-    }
+    assert.doesNotMatch(String(stderr), /warning:/i);
+    const { scorecard, differences } = JSON.parse(String(stdout));
+    assert.equal(scorecard.filter(({ outcome }) => outcome !== 'not-tested').length, 2 * 18);
+    assert.deepEqual(differences, [
+      { scenario: 'constrained-election', better: 'paxos', worse: 'raft', in: 'outcome' },
+    ]);
   });
 });
 
 describe('the manual', () => {
   it('has a safety suite that passes', async () => {
     assert.match(await follow('docs/safety-suite.md'), /pass 2\n/);
-  });
-
-  it('connects a Raft, fixes its bug, and runs its suite, campaign and comparison', async () => {
-    const small = '--nodes 3 --rate 20 --time 3 --workers 1';
-    const printed = await follow('docs/guide-raft.md', (markdown) =>
-      shortened(markdown)
-        .replace('--runs 200', `$& --nemesis power-loss ${small}`)
-        .replace("'replay'", `'replay ${smaller.replay}'`)
-        .replace('--runs 8', `--runs 2 --nemesis kill ${small}`)
-        .replace('--minutes 10', '--minutes 0.05 --groups processes --workers 1')
-        // The matrix compares this library on real processes.
-        .replace(
-          /real( --nodes 3 .*) --time 12 --rounds 3/,
-          'sim$1 --rate 20 --time 6 --rounds 1 --seed 1',
-        ),
-    );
-    assert.match(printed, /fault: power-loss.*1 passed.*pass 2\n.*linearizable in both runs/s);
   });
 
   it('writes a node, finds its bug and fixes it', async () => {

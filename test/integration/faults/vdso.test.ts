@@ -182,7 +182,7 @@ describe('the machine code', () => {
       return skip(this, `made by ${blob.compiler}, and here is ${compiler}`);
     }
     assert.equal(built.code.toString('hex'), blob.code.toString('hex'));
-    assert.ok(buildPreload().equals(preloadLibrary.code));
+    assert.ok(buildPreload().code.equals(preloadLibrary.code));
     assert.deepEqual(
       [
         built.symbols['dissent_clock_gettime'],

@@ -88,18 +88,23 @@ export const ways: readonly Way[] = [
     worlds: ['real'],
     gate: ['adapter real'],
   },
-  { ...server, name: 'YAML adapter', page: 'guide-connect.md', gate: ['compare sim'] },
+  {
+    ...server,
+    name: 'YAML adapter',
+    page: 'guide-raft.md#if-your-raft-is-a-server',
+    gate: ['compare sim'],
+  },
   {
     ...server,
     name: 'JavaScript adapter',
-    page: 'adapter-code.md',
+    page: 'clients.md#the-adapter',
     system: 'kv.ts',
     gate: ['compare sim'],
   },
   {
     ...server,
     name: 'client program',
-    page: 'client-programs.md',
+    page: 'clients.md#client-programs',
     edits: [
       ...smallValues,
       ['kv.yaml', /^client:.*/ms, "client: { program: 'node client.js {host}:{port}' }"],
@@ -139,7 +144,7 @@ export const ways: readonly Way[] = [
   },
   {
     name: 'async node in Go',
-    page: 'async-go.md',
+    page: 'sdk-go.md#async-nodes',
     kind: 'stepped',
     needs: 'go',
     starter: 'go-async',
@@ -149,7 +154,7 @@ export const ways: readonly Way[] = [
   },
   {
     name: 'async node',
-    page: 'async-nodes.md',
+    page: 'stepped-nodes.md#async-nodes',
     kind: 'stepped',
     starter: 'typescript-async',
     edits: starterEdits('dissent-node/node.mts'),

@@ -79,7 +79,7 @@ export async function runIn(
 export async function assertRunsTypeScriptAdapter(project: string, flags: string): Promise<void> {
   const dissent = (words: string) => runIn(project, 0, 'dissent', words.split(' '));
   assert.match(await dissent('init'), /^next: dissent adapter/m);
-  const adapter = example('adapter-code');
+  const adapter = example('clients');
   assert.match(adapter, /from 'dissent\/system'/);
   writeFileSync(
     join(project, 'kv.ts'),

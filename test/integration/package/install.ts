@@ -17,7 +17,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { mustRun, run } from '#checkers/porcupine-ts/test/support/installed';
+import { mustRun, run } from '#packages/porcupine-ts/test/support/installed';
 import { oncePerSuite } from '#test/support/once-per-suite';
 
 const root = process.cwd();

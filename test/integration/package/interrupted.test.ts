@@ -39,7 +39,7 @@ describe('npm pack, interrupted', () => {
     rmSync(folder, { recursive: true });
   });
 
-  for (const source of ['.', 'checkers/porcupine-ts']) {
+  for (const source of ['.', 'packages/porcupine-ts']) {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) {
       it(`restores package.json of ${source} after ${signal}`, async () => {
         const file = join(folder, 'package.json');

@@ -8,7 +8,7 @@ import { hash } from 'node:crypto';
 import { globSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
-import { mustRun, olderNode, run, tool } from '#checkers/porcupine-ts/test/support/installed';
+import { mustRun, olderNode, run, tool } from '#packages/porcupine-ts/test/support/installed';
 import { skip } from '#test/support/skip';
 import { assertHasGlue } from './glue.ts';
 import { example, installations, runInstalled } from './install.ts';
@@ -64,7 +64,7 @@ function writeFiles(app: string): void {
   writeFileSync(join(app, 'every-door.ts'), everyDoor);
   writeFileSync(join(app, 'tickets.ts'), example('write-a-workload'));
   writeFileSync(join(app, 'hang-up.ts'), example('write-a-fault'));
-  writeFileSync(join(app, 'kv.ts'), example('adapter-code'));
+  writeFileSync(join(app, 'kv.ts'), example('clients'));
 }
 
 /** Files below a folder, with their sizes. */
@@ -140,19 +140,19 @@ describe('the package', () => {
   });
 
   it('names the required version on an older Node', function () {
-    assert.deepEqual(manifestOf(join(app, 'node_modules/dissent')).engines, { node: '>=24' });
+    assert.deepEqual(manifestOf(join(app, 'node_modules/dissent')).engines, { node: '>=26' });
     const node = olderNode();
     if (node === undefined) {
-      return skip(this, 'no Node 20 to 23 on PATH');
+      return skip(this, 'no Node 20 to 25 on PATH');
     }
     const { status, stderr } = run(app, node, 'node_modules/dissent/bin/dissent.js', '--version');
-    assert.match(stderr, /^dissent needs Node 24 or newer, and this is v2\d[^\n]*\n$/);
+    assert.match(stderr, /^dissent needs Node 26 or newer, and this is v2\d[^\n]*\n$/);
     assert.equal(status, 255);
     for (const entryPoint of entryPoints) {
       const program = run(app, node, '--input-type=module', '--eval', `import '${entryPoint}'`);
       assert.match(
         program.stderr,
-        /^Error: dissent needs Node 24 or newer, and this is v2/m,
+        /^Error: dissent needs Node 26 or newer, and this is v2/m,
         entryPoint,
       );
     }

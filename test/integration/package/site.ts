@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
-import { patienceMs } from '#checkers/porcupine-ts/test/support/browser';
+import { patienceMs } from '#packages/porcupine-ts/test/support/browser';
 import { skip } from '#test/support/skip';
 import { buildSite } from '../../../tools/site/main.ts';
 import { chromiumPath, launch } from '../../reports/support/browser.ts';
@@ -54,15 +54,15 @@ export function describeSite(folder: () => string): void {
 
     it('fits a phone, with language tabs and the sidebar', async () => {
       await page.setViewportSize({ width: 390, height: 800 });
-      await open('guide-ci.html');
+      await open('guide-raft.html');
       assert.ok(await page.evaluate('document.documentElement.scrollWidth <= innerWidth'));
-      const goTest = page.getByText('TestFixedBugsStayFixed');
+      const goTest = page.getByText('TestSurvivesFaults');
       assert.equal(await goTest.isVisible(), false);
-      await page.locator('.tabbed-labels').getByText('Go').click();
+      await page.locator('.tabbed-labels').getByText('Go').last().click();
       await goTest.waitFor();
       await page.locator('header [for=__drawer]').click();
-      await page.locator('.md-nav--primary').getByText('JavaScript quick start').click();
-      await page.waitForURL(/quick-start-javascript\.html/);
+      await page.locator('.md-nav--primary').getByText('Write a safety suite').click();
+      await page.waitForURL(/safety-suite\.html/);
     });
 
     it('is not built with a dead link', async () => {

@@ -56,7 +56,6 @@ function startWorker(env = {}) {
         spec,
         stopsAtCrash: true,
         findsPoints: true,
-        findsFeatures: true,
         usesCheckpoints,
       },
       { signal },
@@ -75,8 +74,8 @@ function startWorker(env = {}) {
   };
 }
 
-const resultOf = ({ traceHash, spec, history, faults, probes, sightings, features, logs }) =>
-  ({ traceHash, spec, history, faults, probes, sightings, features, logs }) as const;
+const resultOf = ({ traceHash, spec, history, faults, probes, sightings, logs }) =>
+  ({ traceHash, spec, history, faults, probes, sightings, logs }) as const;
 
 describe('checkpoints', () => {
   let cwd = '';

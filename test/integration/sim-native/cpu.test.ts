@@ -1,10 +1,10 @@
-/** Programs see the same CPU whether `cpuid` is trapped by the hardware or patched. */
+/** Programs see the same CPU whether its instructions are trapped by the hardware or patched. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { cpuidSites } from '#src/sim/runtime/native/arch/x64/cpuid-patches';
+import { patchSites } from '#src/sim/runtime/native/arch/x64/code-patches';
 import { instructionOffsets } from '#src/sim/runtime/native/arch/x64/instructions';
 import { ElfFile } from '#src/sim/runtime/native/elf/file';
 import { buildInto } from '#test/support/built';
@@ -80,6 +80,33 @@ describe('the CPU of a simulated native program', () => {
     }
   });
 
+  for (const [section, origins] of [
+    ['.data', ['compiled', 'anonymous', 'protected', 'writable-file']],
+    ['.text', ['without unwind tables']],
+  ] as const) {
+    it(`has a virtual counter in code that is: ${origins.join(', ')}`, async () => {
+      const flag = `-DSECTION="${section}"`;
+      const file = await compile('fixtures/unpatched-counter.c', directory.path, flag);
+      const results = await simulate(origins.map((origin) => ({ words: [file, origin] })));
+      assert.deepEqual(
+        results.map(({ stdout }) => stdout),
+        origins.map(() => '0'),
+      );
+    });
+  }
+
+  it('enters the shim without a trap from a frequent call that has unused padding nearby', async () => {
+    const file = await compile('fixtures/direct-calls.c', directory.path);
+    const [{ stdout }] = await simulate([{ words: [file] }]);
+    assert.deepEqual(stdout.trimEnd().split('\n'), [
+      'with_nop: rewritten, 0 errors',
+      'with_int3: rewritten, 0 errors',
+      'too_short: traps, 0 errors',
+      'executed_nop: traps, 0 errors',
+      'next_function: traps, 0 errors',
+    ]);
+  });
+
   it('has its instructions found where objdump finds them, in all of a static glibc', async () => {
     const elf = new ElfFile(path('stripped-static'));
     const text = elf.sections.get('.text');
@@ -93,8 +120,8 @@ describe('the CPU of a simulated native program', () => {
       (offsets) => new Set(offsets.filter(isComparable)),
     );
     assert.deepEqual([...ours.symmetricDifference(theirs)].slice(0, 5), []);
-    const sites = cpuidSites(elf).offsets.map((at) => at - text.offset);
-    const unpatched = offsetsOf(/^ +(\w+):\tcpuid/gm).filter((at) => !sites.includes(at));
+    const sites = patchSites(elf).sites.map(({ offset }) => offset - text.offset);
+    const unpatched = offsetsOf(/^ +(\w+):\t(?:cpuid|rdtsc)/gm).filter((at) => !sites.includes(at));
     assert.equal(unpatched.length, 1, 'only the table of the fixture');
   });
 });

@@ -61,9 +61,4 @@ describe('a node that is written against labrpc', () => {
     const { verdict } = await runInMemory(specOf('forgets'));
     assert.match(verdict.signature, /lost-write|linearizable/);
   });
-
-  it('gets no retries in a test of an earlier release', async () => {
-    const { verdict } = await runInMemory({ ...specOf('correct', []), workloadVersion: undefined });
-    assert.match(verdict.explanation, /n2, n3 did not serve/);
-  });
 });

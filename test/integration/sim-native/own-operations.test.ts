@@ -26,7 +26,7 @@ describe("a store's own operations", () => {
       skip(this, 'needs g++ on Linux');
     await buildInto(
       folder,
-      'g++ -std=c++17 -w -static replica.cc -o replica',
+      'g++ -std=c++23 -w -static replica.cc -o replica',
       fixture('replica.cc'),
     );
     copyFileSync(fixture('replica.yaml'), join(folder, 'replica.yaml'));
@@ -58,14 +58,14 @@ describe("a store's own operations", () => {
     });
   }
 
-  it('are a default only in new tests that can check them', () => {
+  it('are a default only in tests of one system that can check them', () => {
     const defaultsOf = (spec, serves = () => true) => {
       const { workloadOptions } = fittedTest(spec, { serves });
       return ['delete', 'emptyValues'].filter((name) => workloadOptions[name]);
     };
     const spec = specOf({ oddValues: true });
     assert.deepEqual(defaultsOf(spec), ['delete', 'emptyValues']);
-    assert.deepEqual(defaultsOf({ ...spec, workloadVersion: undefined }), []);
+    assert.deepEqual(defaultsOf(specOf({ oddValues: true, alike: [spec.system, 'raft'] })), []);
     assert.deepEqual(
       defaultsOf(specOf({}), ({ f }) => f !== 'delete'),
       [],

@@ -120,7 +120,7 @@ describe('a simulated native program', () => {
       refusal,
       /^Undecided: n1 is in a busy loop: it has spun.*\n.*"scheduling".*\n +at spin_for_ever/,
     );
-    assert.match(refusal, /next: make the loop \(scheduling\.c:9[45]\) block/);
+    assert.match(refusal, /next: make the loop \(scheduling\.c:9[56]\) block/);
   });
 
   // In a process of its own, because the other cases must not race against so low a limit.
@@ -140,6 +140,16 @@ describe('a simulated native program', () => {
     assert.ok(Number(stdout) < 500_000, stdout);
     assert.ok(endMs >= 30_000 && endMs < 30_100, String(endMs));
   });
+
+  scenario(
+    'skips time in a loop on a closed connection',
+    ['poll_closed_connection'],
+    ({ stdout }) => {
+      const [rounds, error] = stdout.split(' ');
+      assert.equal(error, 'EPIPE');
+      assert.ok(Number(rounds) < 4500, stdout);
+    },
+  );
 
   scenario('has a crash reported with its thread and function', ['crash'], ({ code, stderr }) => {
     assert.equal(code, 139);

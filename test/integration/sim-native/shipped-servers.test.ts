@@ -7,7 +7,7 @@ import { documentedTest, servers, simulateServer } from '../../../bench/sim-cost
 describe('the shipped servers in simulation', function () {
   this.timeout(1_800_000);
 
-  it('each have a command on their page', () => {
+  it('each have a command in the manual', () => {
     assert.ok(servers.includes('kafka'));
     for (const server of servers) assert.equal(documentedTest(server)[1], server);
   });

@@ -50,7 +50,7 @@ describe('situations', () => {
       if (process.platform !== 'linux' || !executableIn(process.env['PATH'] ?? '', 'g++'))
         skip(this, 'needs g++ on Linux');
       const source = join(folder, 'replica.cc');
-      await buildInto(folder, 'g++ -std=c++17 -w -static replica.cc -o replica', source);
+      await buildInto(folder, 'g++ -std=c++23 -w -static replica.cc -o replica', source);
       const system = await loadSystemFile(join(folder, 'replica.yaml'));
       subject = { system, ...(await simulatedTrial(drawTest({ system }, 1))).supported };
       withMembers = { system: await loadSystemFile(join(folder, 'members.yaml')), isNative: true };

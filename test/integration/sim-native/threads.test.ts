@@ -10,6 +10,12 @@ const java = (flags: string): Program => ({
   adapter: { command: `java ${flags} Server {client.port}` },
 });
 
+const python = (interpreter: string): Program => ({
+  source: 'server.py',
+  build: `${interpreter} -m venv --without-pip venv`,
+  adapter: { command: 'venv/bin/python server.py {client.port}' },
+});
+
 const programs: Readonly<Record<string, Program>> = {
   c: c('-g'),
   'stripped-go': {
@@ -24,11 +30,9 @@ const programs: Readonly<Record<string, Program>> = {
   },
   // The program's methods are compiled, and those of the JDK interpreted.
   java: java('-Xcomp -XX:TieredStopAtLevel=1 -XX:CompileCommand=compileonly,Server::*'),
-  asyncio: {
-    source: 'server.py',
-    build: 'python3 --version',
-    adapter: { command: '/usr/bin/python3 server.py {client.port}' },
-  },
+  // The layouts of CPython differ by release, and the system's is usually older than the default.
+  'asyncio-system': python('/usr/bin/python3'),
+  asyncio: python('python3'),
 };
 
 describe('the threads at a stall', () => {

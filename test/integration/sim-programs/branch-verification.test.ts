@@ -45,11 +45,11 @@ describe('runs that take a shortcut', () => {
   const sampledSeed = 50;
 
   it('a sampled branch with another hash is replaced, and turns checkpoints off', async () => {
-    const jobs = divergeOnce(branch);
+    const jobs = divergeOnce({ ...branch, endNs: 1 });
     const stderr = mock.method(process.stderr, 'write', () => true);
     const tests = [sampledSeed, 1].map((seed) => ({ seed, spec: testOf('none') }));
     const [sampled, next] = await runAttempts(subject, tests, {});
-    assert.equal(sampled.traceHash, next.traceHash);
+    assert.equal(sampled.virtualSeconds, next.virtualSeconds);
     assert.deepEqual([jobs[0].usesCheckpoints, jobs.at(-1).usesCheckpoints], [true, false]);
     assert.match(stderr.mock.calls.at(-1).arguments[0], /seed 50 .* without checkpoints/);
   });

@@ -166,6 +166,15 @@ describe('commands on simulated programs', () => {
     assert.equal(exitCode, 2, stdout + stderr);
     assert.match(stdout, /^5 tests in /m);
     assert.match(stdout, /seed 3: n5 uses child_process/);
+
+    // That test is now the first to run, but not the hunt's first.
+    const folder = dirname(resolve(/^report: (.*)/m.exec(stdout)[1]));
+    const stored = readFileSync(join(folder, 'results.jsonl'), 'utf8');
+    writeFileSync(join(folder, 'results.jsonl'), stored.replace(/.*"seeds 3 to 3".*\n/, ''));
+    rmSync(join(folder, 'results.json'));
+    const resumed = await dissentInProcess(['resume', folder]);
+    assert.match(resumed.stdout, /^5 tests in /m, resumed.all);
+    assert.match(resumed.stdout, /seed 3: n5 uses child_process/);
   });
 
   it('a busy loop is stopped and named', async () => {

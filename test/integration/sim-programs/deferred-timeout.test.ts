@@ -22,7 +22,8 @@ describe('an election timeout that is not declared', () => {
   after(() => rmSync(out, { recursive: true }));
 
   it('is asked for by election tests only, which then have its time scale', async () => {
-    const subject = { system, systemFile, ...fixed };
+    // The server survives no crash, and a failure in the seed's search would replace its test.
+    const subject = { system, systemFile, ...fixed, nemesis: ['partition', 'clock'] };
     let calls = 0;
     const deferredTimeout = async () => {
       calls += 1;
@@ -30,7 +31,7 @@ describe('an election timeout that is not declared', () => {
     };
     const measurement = { deferredTimeout, failed: [] };
     await using workers = new Workers(1);
-    await using world = await openSimulated(subject, { ...limits, out }, measurement, workers, 1);
+    await using world = await openSimulated(subject, { ...limits, out }, measurement, workers);
     await world.attempt([1]);
     assert.equal(calls, 0);
     const seed = huntPlanOf(subject, 'sim').round.indexOf('elections') + 1;

@@ -49,8 +49,8 @@ describe('the executions of a program', () => {
     const flags =
       '--world sim --workers 1 --nodes 1 --nemesis none --workload register --time 1 --rate 30 --system-options {"mode":"lossy"} --runs 1 --shrink-budget 0 --out found';
     const adapter = resolve('test/run/fixtures/storm/storm.yaml');
-    // Every hunt runs its first seed twice.
-    assert.equal(await executionsOf(['hunt', adapter, ...flags.split(' ')]), 2 + 1);
+    // The run for the report also verifies the failure.
+    assert.equal(await executionsOf(['hunt', adapter, ...flags.split(' ')]), 1 + 1);
     assert.equal(await executionsOf(['replay', 'found/storm-1.repro.json']), 1);
     assert.equal(await executionsOf(['replay', 'found/storm-1.repro.json', '--workers', '1']), 1);
   });
@@ -59,6 +59,34 @@ describe('the executions of a program', () => {
     '--world sim --workers 1 --nodes 1 --nemesis none --workload register --time 1 --rate 30 --runs 2'.split(
       ' ',
     );
+
+  const server = ['hunt', resolve('test/run/fixtures/storm/storm.yaml'), ...small];
+
+  it('share one process in a short hunt of a Node server, which repeats its first test', async () => {
+    assert.equal(await executionsOf(server, 0), 2 + 1);
+    assert.equal(readFileSync(join(cwd, 'workers')).length, 1);
+  });
+
+  it('share one process among the hunts of a suite, until the program is edited', async () => {
+    cpSync('test/run/fixtures/storm', join(cwd, 'edited'), { recursive: true });
+    writeFileSync(join(cwd, 'workers'), '');
+    const suite = `
+      import { readFileSync, writeFileSync } from 'node:fs';
+      import { loadSystemFile } from '${resolve('src/index.ts')}';
+      import { hunt } from '${resolve('src/sim-api.ts')}';
+      const system = await loadSystemFile('edited/storm.yaml');
+      const small = { nodes: 1, nemesis: [], workload: 'register', time: 1, rate: 30, runs: 1 };
+      for (const seed of [1, 2, 3]) {
+        const source = readFileSync('edited/node.mjs', 'utf8');
+        if (seed === 3) writeFileSync('edited/node.mjs', source.replaceAll("'lossy'", "'quiet'"));
+        const { valid } = await hunt({ system, ...small, seed, workers: 1, shrinkBudgetMs: 0 });
+        if (valid) console.log(readFileSync('workers').length);
+      }`;
+    writeFileSync(join(cwd, 'suite.mjs'), suite);
+    const args = ['--require', './counter.cjs', 'suite.mjs'];
+    const { stdout } = await execa(process.execPath, args, { cwd });
+    assert.equal(stdout, '1\n1', 'two hunts pass in one process, and the edit fails the third');
+  });
 
   it('share one process if it is native, unless that would hide nondeterminism', async function () {
     if (process.platform !== 'linux' || !executableIn(process.env['PATH'] ?? '', 'gcc'))

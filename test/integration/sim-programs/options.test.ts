@@ -52,11 +52,12 @@ const checks = [
   'clientRestartMs',
   'continuesPast',
   'followsEvents',
+  'maxPollMs',
+  'minimalFinalPhase',
   'network.lateDuplicates',
   'shortFinalPhase',
   'startDate',
   'stepLoop',
-  'bootClocks',
   'stopsAtAnomaly',
   'workBudget',
 ];
@@ -162,7 +163,6 @@ describe('simulator options', () => {
     const specOf = async (name) => buildSpec({ ...small, ...(await requests[name]()), sim }, 1);
     const claims = (spec) => environmentInWords({ spec, circumstances: {} })[0].includes('kB/s');
     assert.ok(claims(await specOf('an adapter')));
-    assert.ok(!claims({ ...(await specOf('an adapter')), ioModel: undefined }));
     assert.ok(!claims(await specOf('a Maelstrom node')));
   });
 });

@@ -43,10 +43,4 @@ describe('TCP between simulated programs', () => {
     const { length } = specs.filter(({ sim }) => sim.network.segmentBytes === 1);
     assert.ok(length > 0 && length < 30, String(length));
   });
-
-  it('does neither in a test that was stored without an I/O model', async () => {
-    const stored = { ioModel: undefined };
-    assert.equal(await verdictOf('half-open', stopping('power-loss'), stored), 'passed');
-    assert.equal(await verdictOf('framing', largeValues, stored), 'passed');
-  });
 });

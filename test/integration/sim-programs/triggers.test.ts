@@ -1,4 +1,4 @@
-/** Triggers, assertions and features of a simulated program. */
+/** Triggers and assertions of a simulated program. */
 
 import assert from 'node:assert/strict';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
@@ -49,14 +49,14 @@ describe('triggers in simulated programs', () => {
     const fault = { kind: 'power-loss' };
     const schedule = [{ at: 0, on: { disk: 'write' }, for: 100, target: 'trigger', fault }];
     const spec = buildSpec({ system, nodes: 3, rate: 20, time: 0.5, world: 'sim', schedule }, 1);
-    const { features, events, faults } = await runProgram({
+    const { events, faults } = await runProgram({
       spec,
       stopsAtCrash: true,
       logsEvents: true,
-      findsFeatures: true,
     });
     const lost = events.find(({ text }) => text.startsWith('lost power'));
-    assert.equal(lost.timeNs / 1e6, features.find(({ on }) => on?.disk).ms);
+    const written = events.find(({ timeNs, change }) => timeNs >= 0 && change?.kind === 'write');
+    assert.equal(lost.timeNs, written.timeNs);
     assert.match(faults[0].leader, /^n\d$/);
   });
 
@@ -86,25 +86,5 @@ describe('triggers in simulated programs', () => {
     );
     const { verdict } = await runSimulated(await probeTest({ kind: 'kill' }, 'asserting'));
     assert.match(verdict.explanation, /"starts empty" was not true on n1 at 2\.0 s/);
-  });
-
-  it('features leave the run as it is, and their triggers fire', async () => {
-    const spec = await probeTest(undefined, 'asserting');
-    const { features, traceHash } = await simulate(spec, { features: true });
-    assert.equal(traceHash, (await simulate(spec)).traceHash);
-    const plain = features.filter(({ context, on }) => context === 0 && on !== undefined);
-    assert.deepEqual(plain.map(({ label }) => label).toSorted(), [
-      'assertion compacts',
-      'disk fsync',
-      'disk rename',
-      'disk write',
-      'log received # from #',
-      'log tick # # #',
-    ]);
-    assert.ok(features.length > plain.length);
-    const { on, node, ms } = plain.find(({ label }) => label.startsWith('log received'));
-    const schedule = [{ at: 0, on, for: 100, target: 'trigger', fault: { kind: 'pause' } }];
-    const [fault] = (await simulate({ ...spec, schedule })).faults;
-    assert.deepEqual([fault.resolved, fault.startNs / 1e6], [[node], ms]);
   });
 });

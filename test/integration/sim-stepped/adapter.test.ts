@@ -31,7 +31,7 @@ describe('the first steps with a stepped node', () => {
   it('report a bug with its evidence and repro, although no mapping can be saved', async () => {
     const { edit, dissent } = project('typescript');
     edit('dissent.yaml', /^ *module: /m, '  source: false\n$&');
-    edit('raft.ts', /`.{2}term.*id.`/, 'JSON.stringify({ by: this.io.name })');
+    edit('raft.ts', /`.{2}term.*no-op.{2}`/, 'JSON.stringify({ by: this.io.name })');
     const output = await dissent('adapter --nodes 2 --save-mapping', 1, { msPerRun: 10_000 });
     assert.match(
       output,

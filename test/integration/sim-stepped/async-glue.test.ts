@@ -108,8 +108,8 @@ describe('a library that init connects', () => {
     assert.match(await dissent(`test ${size} ${inLoop}`, 1), /3,3,3,tsx,pkg,js,\//);
   });
 
-  it('keeps the random numbers and the allowed calls of a test that 0.10.0 has stored', async () => {
-    const { cwd, dissent, edit } = create();
+  it('draws its IDs without Math.random, which a node may replace', async () => {
+    const { cwd, dissent } = create();
     const node = `import { serve } from 'dissent/async-node';
       export default serve(() => {
         Math.random = () => 0;
@@ -118,10 +118,6 @@ describe('a library that init connects', () => {
     writeFileSync(join(cwd, 'node.mjs'), node);
     writeFileSync(join(cwd, 'dissent.yaml'), 'name: ids\nstepped: { module: node.mjs }\n');
     assert.doesNotMatch(await dissent(`test ${size} ${inLoop}`, 1), /drew 00000000/);
-    const file = join(cwd, 'store/latest/test.json');
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/("ioModel": ?)4/, '$13'));
-    edit('node.mjs', 'throw', "process.getBuiltinModule('fs').rmSync('x', { force: true }); $&");
-    assert.match(await dissent('replay store/latest', 1), /drew 00000000/);
   });
 
   it('may require the glue from CommonJS, and gets the same results in both simulators', async () => {

@@ -20,14 +20,14 @@ describe('a campaign after one that failed', () => {
     await night('processes', 1);
     assert.match(
       await night('links', 0),
-      /1 earlier repro still fails.*still fails: the recorded.*not\s+affect\s+the\s+exit/s,
+      /1 open bug still fails.*still fails: the recorded.*not\s+affect\s+the\s+exit/s,
     );
     const again = await night('processes', 1);
-    assert.match(again, /The repro of \S+ from \S+ still fails/);
+    assert.match(again, /Bugs: 1 open, 0 fixed.*Its earlier repro still fails/s);
     assert.doesNotMatch(again, /affect\s+the\s+exit/);
     edit('raft.ts', "throw Error('bug')", '');
     // Both failing campaigns have left a repro.
-    assert.match(await night('links', 0), /No failure(.*The repro of \S+ from .* passes now){2}/s);
-    assert.doesNotMatch(await night('links', 0), /repro of/);
+    assert.match(await night('links', 0), /No failure.*Bugs: 0 open, 1 fixed/s);
+    assert.doesNotMatch(await night('links', 0), /Bugs:/);
   });
 });

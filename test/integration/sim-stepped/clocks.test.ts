@@ -1,5 +1,4 @@
-import assert from 'node:assert/strict';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { useProjects } from './support.ts';
@@ -39,15 +38,12 @@ describe('the clocks of stepped nodes', () => {
     ['the step loop', '{"stepLoop":{}}', 10],
     ['the precise simulator', '{}', 0],
   ] as const) {
-    it(`agree and wake a node at its timer in ${where}, except in a test of 0.9.0`, async () => {
+    it(`agree and wake a node at its timer in ${where}`, async () => {
       const { cwd, dissent } = project();
       writeFileSync(join(cwd, 'node.mjs'), node(slackMs));
       writeFileSync(join(cwd, 'dissent.yaml'), adapter);
       const size = '--nodes 2 --time 1 --rate 10';
       await dissent(`test --seed 2 --nemesis none ${size} --sim-options ${options}`);
-      const [file] = globSync(join(cwd, 'store/*/2*/test.json'));
-      writeFileSync(file, readFileSync(file, 'utf8').replace(/("ioModel": ?)4/, '$12'));
-      assert.match(await dissent(`replay ${join(file, '..')}`, 1), /the clocks differ/);
     });
   }
 });

@@ -23,7 +23,7 @@ describe('a comparison of stepped nodes', () => {
   });
 
   it('names tickMs only for a node without timers', async () => {
-    const other = resolve('bench/compare/known/async.yaml');
+    const other = resolve('test/fixtures/outage/async.yaml');
     const { dependsOn } = await compared(`${other} --nodes 1 --time 1 --nemesis none`);
     assert.deepEqual(
       dependsOn.filter(({ setting }) => setting === 'tickMs'),

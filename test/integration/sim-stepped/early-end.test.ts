@@ -6,7 +6,7 @@ import { useProjects } from './support.ts';
 
 /** Every message then makes its recipient lead, and send a message to each peer. */
 const withoutQuorumCheck = [/if \(this.role !== 'candidate' \|\|.*/, ''];
-const divergingAtTen = ['request?.id}`', 'this.commit === 10 ? this.io.name : request?.id}`'];
+const divergingAtTen = ['request?.id ??', 'this.commit === 10 ? this.io.name : request?.id ??'];
 const loop = '--sim-options {"stepLoop":{}}';
 
 describe('a violated invariant', () => {

@@ -37,6 +37,7 @@ describe('the explorer', () => {
     'late-request-lowers-session',
     'snapshot-omits-sessions',
     'stale-ack',
+    'match-kept',
     'rollback-drops-entries',
   ]) {
     it(`finds ${bug}, and passes its twin with the same seed`, async () => {

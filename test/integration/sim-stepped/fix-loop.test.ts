@@ -21,7 +21,7 @@ describe('the fix loop of a node with two bugs', () => {
   });
 
   it('prints the evidence before it shrinks, and leaves a calibrated repro', async () => {
-    const text = await project.dissent('hunt --runs 40 --workers 1', 1);
+    const text = await project.dissent('hunt --runs 40 --workers 1', 1, { msPerRun: 100 });
     assert.match(text, /^new failure .*up-to-date-vote.*\n {2}n\d voted in term \d+ for n\d/m);
     assert.doesNotMatch(text, /Possible causes/);
     assert.match(text, /shrunk to .*; 8 of \d+ variations failed/);
@@ -58,6 +58,7 @@ describe('the fix loop of a node with two bugs', () => {
     const text = await project.dissent(`replay ${repro}`, 1);
     assert.match(text, /^the recorded failure is gone, in \d+ variations; chance of a miss/m);
     assert.match(text, /^other failures remain:\n {2}invariant: election-quorum \(repros\//m);
+    assert.match(text, /^a repro of the other failure: repros\//m);
   });
 
   it('cannot tell if an edit breaks the node at once', async () => {

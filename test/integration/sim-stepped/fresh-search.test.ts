@@ -9,10 +9,10 @@ import { useProjects } from './support.ts';
 
 /** A store in memory, whose `write` is given. */
 const store = (write: string) => `
-let values;
+let values, writes;
 function step({ type, body }) {
   if (type === 'start') {
-    values = new Map();
+    [values, writes] = [new Map(), 0];
     return [{ type: 'role', role: 'leader', term: 1 }];
   }
   if (type !== 'request') return [];
@@ -35,6 +35,8 @@ const writes = {
   original: 'if (!values.has(key)) values.set(key, value);',
   dropsEmpty: "if (value !== '') values.set(key, value);",
   crashesOnEmpty: "if (value === '') throw new Error('empty'); values.set(key, value);",
+  crashesLater: "if (++writes > 4) throw new Error('again'); values.set(key, value);",
+  crashes: "if (values.has(key)) throw new Error('again'); values.set(key, value);",
   correct: 'values.set(key, value);',
 };
 
@@ -50,7 +52,8 @@ describe('the fresh search of a replay', () => {
     project = projects();
     put('dissent.yaml', adapter);
     use('original');
-    await project.dissent(`${hunt} --workload-options {"emptyValues":false}`, 1);
+    // The hunt calibrates its repro only if its budget allows.
+    await project.dissent(`${hunt} --workload-options {"emptyValues":false}`, 1, { msPerRun: 100 });
     [repro] = globSync('repros/*.repro.json', { cwd: project.cwd });
   });
 
@@ -78,6 +81,23 @@ describe('the fresh search of a replay', () => {
     );
     assert.match(text, /^3 repros: 1 failed, 2 passed/m);
   });
+
+  for (const [write, where, flags] of [
+    ['crashesLater', 'in variation', '--workers 1'],
+    ['crashes', 'Different outcome', '--world sim'],
+  ] as const)
+    it(`saves a repro of another failure that comes before it, with ${flags}`, async () => {
+      use(write);
+      const text = await project.dissent(`replay ${repro} --variations 1 ${flags}`, 1, {
+        msPerRun: 2000,
+      });
+      assert.ok(text.includes(where), text);
+      const [, found] =
+        /a repro of the other failure: (store\S+after-fresh\S+json)/.exec(text) ?? [];
+      assert.ok(found, text);
+      assert.match(await project.dissent(`replay ${found}`, 1), /Same outcome, same events.*again/);
+      assert.deepEqual(globSync('repros/*.json', { cwd: project.cwd }), [repro]);
+    });
 
   it('passes despite a known failure, or an open bug', async () => {
     use('crashesOnEmpty');

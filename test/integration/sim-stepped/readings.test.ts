@@ -28,7 +28,8 @@ describe('a hunt whose inferred mapping may be wrong', () => {
   });
 
   it('keeps one that the leader uses, although another field would violate nothing', async () => {
-    const output = await raftWithEndOfLog('lastIndex')(`${hunt} 20`, 1);
+    // The first harm is either a lost entry or a follower that is stuck.
+    const output = await raftWithEndOfLog('lastIndex')(`${hunt} 20`, [1, 3]);
     assert.match(output, /acknowledged index \d+ in term \d+, but never received/);
     assert.doesNotMatch(output, /is no match index/);
   });

@@ -7,6 +7,7 @@ import { executableIn } from '#packages/core/executable';
 import { requireRealLeader } from '#src/run/loop/missing-leader';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { skip } from '#test/support/skip';
+import { until } from '../../safety/support/counting-cluster.ts';
 import { needGo } from '../sim-go/support.ts';
 import { useProjects } from './support.ts';
 
@@ -20,7 +21,21 @@ const reproIn = (cwd) => globSync('store/hunt/*.repro.json', { cwd })[0];
 
 /** The processes whose working directory is the project. */
 const leftIn = (cwd) =>
-  spawnSync('find', ['/proc', '-maxdepth', '2', '-name', 'cwd', '-lname', cwd]).stdout.toString();
+  spawnSync('find', ['/proc', '-maxdepth', '2', '-name', 'cwd', '-lname', cwd])
+    .stdout.toString()
+    .match(/\d+/g) ?? [];
+
+/** Whether a process needs only CPU time to end: it was killed, or is a guardian. */
+function isEnding(pid: string): boolean {
+  try {
+    const [, pending] = /^ShdPnd:\s+(\w+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
+    const isKilled = (BigInt(`0x${pending}`) & (1n << 8n)) !== 0n;
+    // A process that is exiting has no command line.
+    return isKilled || /^$|guardian-main/.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
+  } catch (error) {
+    return ['ENOENT', 'ESRCH'].includes(error.code);
+  }
+}
 
 describe('the step loop', () => {
   const project = useProjects();
@@ -161,7 +176,10 @@ describe('the step loop', () => {
     await dissent(`${brief} --final-checks survivors`);
     edit('raft.ts', '2 * (peers + 1) > this.peers.length + 1', 'peers === this.peers.length');
     await dissent(brief);
-    assert.match(await dissent(`${brief} --final-checks survivors`, 3), /while only n\d was down/);
+    assert.match(
+      await dissent(`${brief} --final-checks survivors`, 3),
+      /while a final check had stopped only n\d/,
+    );
   });
 
   it('finds a state machine that the nodes share', async () => {
@@ -190,7 +208,7 @@ describe('the step loop', () => {
     const { dissent, edit } = store();
     edit('node.mjs', 'record: {', '$& salt: crypto.randomUUID(),');
     const output = await dissent(`${hunt} --nemesis kill --time 1 --rate 20 --runs 6`);
-    assert.match(output, /3 tests ran in the simulated runtime, which took [\d.]+ times.*`seed`/);
+    assert.match(output, /6 tests ran in the simulated runtime, which took [\d.]+ times.*`seed`/);
     assert.match(output, /first effect that differs between two runs: a written record/);
     assert.match(await dissent('adapter --nodes 1'), /first effect that differs: a written record/);
   });
@@ -209,6 +227,24 @@ describe('the step loop', () => {
       ),
       /excused progress: real-clock in seed 1: /,
     );
+  });
+
+  it('waits for a long timer, and shrinks and calibrates an endless stall', async () => {
+    const { dissent, edit } = store('if (writes === 3) [since, writes] = [now, 4]');
+    edit('node.mjs', 'let data,', 'let since, data,');
+    edit(
+      'node.mjs',
+      'body }) => {',
+      `body, now }) => {
+      if (type === 'start') since = undefined;
+      if (now < since + 50_000) return [];`,
+    );
+    const line = 'hunt --workers 1 --nemesis none --time 1 --rate 20 --seed 1 --runs 1';
+    await dissent(line);
+    edit('node.mjs', '50_000', 'Infinity');
+    const output = await dissent(line, 3, { msPerRun: 100 });
+    assert.match(output, /shrunk to 0 injected faults/);
+    assert.match(output, /3 of 3 variations failed/);
   });
 
   it('starts nodes that send heartbeats, but elect a leader only for a request', async () => {
@@ -257,17 +293,26 @@ describe('the step loop', () => {
     assert.match(await dissent(`replay ${repro}`, 2, { msPerRun: 1000 }), /"write" with `replace`/);
   });
 
-  for (const [what, statement, cause] of [
+  for (const [what, statement, cause, env] of [
     ['an exception', "throw new Error('boom')", /boom.*node\.mjs:\d+/],
     ['an exit', 'process.exit(7)', /exit code 7/],
-    ['an endless loop', 'for (;;);', /did not respond to its inputs within/],
-  ]) {
+    [
+      'an endless loop',
+      'for (;;);',
+      /did not respond to its inputs within/,
+      { DISSENT_SIM_BUSY_SECONDS: '0.7' },
+    ],
+  ] as const) {
     it(`saves a repro of ${what}, and leaves no process`, async () => {
       const { cwd, dissent } = store(`if (writes === 2) ${statement}`);
-      const options = { env: { DISSENT_SIM_BUSY_SECONDS: '0.7' } };
-      assert.match(await dissent(`${hunt} --nemesis none --runs 2`, 1, options), cause);
-      assert.match(await dissent(`replay ${reproIn(cwd)}`, 1, options), /same events/);
-      assert.equal(leftIn(cwd), '');
+      assert.match(await dissent(`${hunt} --nemesis none --runs 2`, 1, { env }), cause);
+      assert.match(await dissent(`replay ${reproIn(cwd)}`, 1, { env }), /same events/);
+      // A forgotten process would also end, after idling for 5 s.
+      assert.deepEqual(
+        leftIn(cwd).filter((pid) => !isEnding(pid)),
+        [],
+      );
+      await until('the end of every process', async () => leftIn(cwd).length === 0);
     });
   }
 

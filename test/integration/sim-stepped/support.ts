@@ -21,10 +21,10 @@ export function useProjects() {
       assert.notEqual(text.replace(old, replacement), text);
       writeFileSync(join(cwd, file), text.replace(old, replacement));
     }
-    /** Returns the output. */
-    async function dissent(line, expected = 0, options = {}) {
+    /** Returns the output. `expected` is the exit code, or a list of allowed ones. */
+    async function dissent(line, expected: number | number[] = 0, options = {}) {
       const { all, exitCode } = await dissentInProcess(line.split(' '), { cwd, ...options });
-      assert.equal(exitCode, expected, all);
+      assert.ok([expected].flat().includes(exitCode), `exit code ${exitCode}: ${all}`);
       return all;
     }
     const schedule = (...entries) => writeFileSync(join(cwd, 's.json'), JSON.stringify(entries));

@@ -92,7 +92,7 @@ describe('the claims of a program', () => {
       const { folder } = await test('journal', hidden);
       assert.equal((await analyze(folder)).results.exitCode, 2);
       const stored = JSON.parse(readFileSync(join(folder, 'test.json'), 'utf8'));
-      delete stored.run.requiresClaims;
+      stored.formatVersion = 1;
       writeFileSync(join(folder, 'test.json'), JSON.stringify(stored));
       assert.equal((await analyze(folder)).results.exitCode, 0);
     });

@@ -48,7 +48,7 @@ describe('designs of Raft and Paxos', () => {
       const tested = await run(figure2(forgetful), failover);
       assert.match(textOf(tested), lost);
       // Known failures match this too.
-      assert.equal(tested.verdict.symptoms[0].formerSignature, 'checker lost-writes: lost-write');
+      assert.equal(tested.verdict.symptoms[0].broaderSignature, 'checker lost-writes: lost-write');
     });
 
     it('is read after the heal, when the workload has overwritten its own keys', async () => {
@@ -165,7 +165,7 @@ describe('designs of Raft and Paxos', () => {
     it('finds a replica that is never written to again', async () => {
       const stuck = 'paxos+bug:stops-reconnecting';
       assert.equal(await verdictOf(design(stuck), outage), 'passed');
-      assert.match(await verdictOf(design(stuck), checked), /majority-serves.* was paused/);
+      assert.match(await verdictOf(design(stuck), checked), /majority-serves.* had paused only/);
     });
 
     it('accepts a replica that is left out until it is needed', async () => {

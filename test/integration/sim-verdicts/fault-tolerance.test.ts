@@ -74,9 +74,12 @@ describe('fault tolerance', () => {
   for (const [defect, [check, expected]] of Object.entries({
     'needs-n1': [
       'failover',
-      /^majority-serves: write at n2, n3 .*no quorum.* while only n1 was down \(recovery limit/,
+      /^majority-serves: write at n2, n3 .*no quorum.* while a final check had stopped only n1 \(recovery limit/,
     ],
-    'needs-n3': ['failover', /^majority-serves: .* while only n3 was down \(recovery limit/],
+    'needs-n3': [
+      'failover',
+      /^majority-serves: .* while a final check had stopped only n3 \(recovery limit/,
+    ],
     'gives-up': ['long-outage', /^majority-serves: /],
     'no-idle-catch-up': [
       'failover',
@@ -107,7 +110,7 @@ describe('fault tolerance', () => {
     assert.equal(await verdictWith('rejoins-with-all', 'failover'), 'passed');
     assert.match(
       await verdictWith('rejoins-with-all', 'survivors'),
-      /^majority-serves: write at .*no quorum.* while only n\d was down/,
+      /^majority-serves: write at .*no quorum.* while a final check had stopped only n\d/,
     );
     assert.equal(await verdictWith('none', 'survivors'), 'passed');
   });
@@ -128,7 +131,10 @@ describe('fault tolerance', () => {
     const system = await systemWith();
     assert.equal(await verdictOf(system, 'waits-for-all', failover), 'passed');
     const verdict = await verdictOf(system, 'waits-for-all', { finalChecks: ['pauses'] });
-    assert.match(verdict, /^majority-serves: .* while only n[23] was paused \(recovery limit/);
+    assert.match(
+      verdict,
+      /^majority-serves: .* while a final check had paused only n[23] \(recovery limit/,
+    );
   });
 
   it('does not blame a follower whose clients look for the leader at a paused node', async () => {
@@ -148,7 +154,7 @@ describe('fault tolerance', () => {
     );
     assert.match(
       await verdictWith('pauses', 'transfers'),
-      /paused, after a leadership transfer to n[23] \(recovery limit/,
+      /paused only n\d, after a leadership transfer to n[23] \(recovery limit/,
     );
   });
 
@@ -162,7 +168,7 @@ describe('fault tolerance', () => {
   it('pauses the nodes of a system that does not survive restarts', async () => {
     const system = await systemWith('excludeFaults: [kill]');
     assert.equal(await verdictOf(system, 'broken-restart', failover), 'passed');
-    assert.match(await verdictOf(system, 'needs-n3', failover), /n3 was paused; .*`tolerates`/);
+    assert.match(await verdictOf(system, 'needs-n3', failover), /paused only n3; .*`tolerates`/);
   });
 
   const withRemoval = () =>
@@ -259,7 +265,7 @@ describe('fault tolerance', () => {
     assert.equal(await verdictOf(await systemWith('tolerates: 1'), 'none', failover), 'passed');
     assert.match(
       await verdictOf(await systemWith('tolerates: 2'), 'none', failover),
-      /n1 and n\d were down/,
+      /stopped only n1 and n\d/,
     );
     await assert.rejects(systemWith('tolerates: most'), /minority, backups, none/);
   });

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gapsOfHunt, isExcused } from '#packages/core/claim';
 import { excusesOf } from '#packages/core/excuse';
-import { owedClaims } from '#src/batch/hunt/situations/claims';
+import { requiredClaims } from '#src/batch/hunt/situations/claims';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { simulatedTrial } from '#src/run/programs/simulate-program';
 import { runInMemory } from '#src/run/run-in-memory';
@@ -87,7 +87,10 @@ describe('an inference about values', () => {
         systemOptions: { mode },
       };
       const { supported } = await simulatedTrial(drawTest(subject, 1));
-      return [supported.stringWorkloads, namesIn(owedClaims({ ...subject, ...supported }, 'sim'))];
+      return [
+        supported.stringWorkloads,
+        namesIn(requiredClaims({ ...subject, ...supported }, 'sim')),
+      ];
     }
     assert.deepEqual(await probed({}), [[], ['integers-only']]);
     assert.deepEqual(await probed({ values: 'integers' }), [[], []]);

@@ -18,7 +18,7 @@ const requestOf = (system: string, workload: string): TestRequest => ({
   workload,
   ...(singleNode.includes(system) && { nodes: 1 }),
   ...load,
-  // Three clients could meet the commit race of docs/postgres.md.
+  // Three clients could meet the commit race of docs/sql.md.
   ...(system === 'postgres' && { clients: 2 }),
 });
 

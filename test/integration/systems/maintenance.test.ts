@@ -51,7 +51,7 @@ describe('maintenance of real servers', () => {
   });
 
   it('postgres checkpoints and vacuums', async function () {
-    // Three clients could meet the commit race of docs/postgres.md.
+    // Three clients could meet the commit race of docs/sql.md.
     await maintained(this, postgres, 1, '--clients', '2');
   });
 

@@ -303,7 +303,9 @@ forBothServers('API, toxics', (bench) => {
     };
     for (const [type, attributes] of Object.entries(types)) {
       const reply = await bench.call('POST', path(name), { type, attributes: {} });
-      assert.equal(reply.status, 200, type);
+      const status = type === 'slicer' ? expected(bench.kind, 'emptySlicer') : 200;
+      assert.equal(reply.status, status, type);
+      if (status !== 200) continue;
       const zeros = Object.fromEntries(attributes.map((attribute) => [attribute, 0]));
       assert.deepEqual(fieldOf(reply.json, 'attributes'), zeros);
     }

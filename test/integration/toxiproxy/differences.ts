@@ -1,5 +1,5 @@
 /**
- * Intentional differences between the embedded server and the real one (v2.12.0), with reasons. The
+ * Intentional differences between the embedded server and the real one (v2.13.0), with reasons. The
  * suite asserts both behaviours, so it detects a change in either server.
  */
 
@@ -37,7 +37,17 @@ export const differences = {
     real: 'is closed',
     why: 'Only connections that lost bytes have to be closed.',
   },
-  endOfStreamUnderRateZero: {
+  dataUnderRateZero: {
+    embedded: 'is held',
+    real: 'passes',
+    why: 'The embedded server holds a link with it, as the real one did up to 2.12.',
+  },
+  emptySlicer: {
+    embedded: 200,
+    real: 400,
+    why: 'The embedded server accepts every toxic with its default attributes.',
+  },
+  endOfStreamUnderHold: {
     embedded: 'is held',
     real: 'passes',
     why: 'A cable that carries no byte carries no FIN either.',

@@ -74,7 +74,7 @@ async function disabled(bench: Bench) {
 
 async function disabledWhileHeld(bench: Bench) {
   const rig = await bench.rig();
-  await rig.add('bandwidth', { rate: 0 });
+  await rig.hold();
   const { client, server } = await rig.open();
   client.send('x');
   await server.received(1);
@@ -137,18 +137,18 @@ const openMany = (rig: Rig, count: number): Promise<readonly Peer[]> =>
 async function toxicity(bench: Bench) {
   const rig = await bench.rig();
   const peers = await openMany(rig, 40);
-  await rig.add('bandwidth', { rate: 0 }, { toxicity: 0.5 });
+  await rig.hold({ toxicity: 0.5 });
   const first = await whichHold(peers);
   const count = first.filter(Boolean).length;
   assert.ok(count > 5 && count < 35, `${count} of 40 at toxicity 0.5`);
   await rig.add('noop', {});
   await rig.remove('noop');
-  await rig.update('bandwidth', { toxicity: 0.5 });
+  await rig.update('hold', { toxicity: 0.5 });
   const second = await whichHold(peers);
   const same = first.every((slow, i) => slow === second[i]);
   const seen = same ? 'stays as drawn' : 'is drawn again';
   assert.equal(seen, expected(bench.kind, 'toxicityOfLiveConnections'));
-  await rig.remove('bandwidth');
+  await rig.remove('hold');
   await Promise.all(peers.map((peer) => peer.received(2)));
 }
 

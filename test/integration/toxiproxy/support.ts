@@ -9,6 +9,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findRealServer, startToxiproxy } from '#src/cluster/toxiproxy/discover';
 import type { Toxiproxy } from '#src/cluster/toxiproxy/server';
+import { upstreamHold } from '#src/cluster/toxiproxy/wire';
 import { skip } from '#test/support/skip';
 import type { ServerKind } from './differences.ts';
 
@@ -275,6 +276,13 @@ export class Rig {
     const body = { name: type, type, attributes, ...rest };
     const reply = await this.bench.call('POST', `/proxies/${this.name}/toxics`, body);
     assert.equal(reply.status, 200, reply.text);
+  }
+
+  /** Installs the toxic `hold`, as the harness does for this server. */
+  hold(rest: object = {}): Promise<void> {
+    return this.bench.kind === 'embedded'
+      ? this.add('bandwidth', { rate: 0 }, { name: 'hold', ...rest })
+      : this.add('latency', { latency: upstreamHold.latencyMs }, { name: 'hold', ...rest });
   }
 
   async update(toxic: string, change: object): Promise<void> {

@@ -128,7 +128,7 @@ async function limitsRate(bench: Bench) {
 async function stalls(bench: Bench) {
   const rig = await bench.rig();
   const { client, server } = await rig.open();
-  await rig.add('bandwidth', { rate: 0 }, { stream: 'upstream' });
+  await rig.hold({ stream: 'upstream' });
   const data = numbered(300_000);
   client.send(data);
   await sleep(200);
@@ -136,7 +136,7 @@ async function stalls(bench: Bench) {
   // The other direction is unaffected.
   server.send('hi');
   assert.equal(String(await client.received(2)), 'hi');
-  await rig.remove('bandwidth');
+  await rig.remove('hold');
   assert.deepEqual(await server.received(300_000), data);
   client.send('again');
   await server.received(300_005);
@@ -147,21 +147,22 @@ async function stallsUntilRateComesBack(bench: Bench) {
   await rig.add('bandwidth', { rate: 0 }, { stream: 'upstream' });
   const { client, server } = await rig.open();
   client.send('held');
-  await sleep(150);
-  assert.equal(server.bytes, 0);
+  const wanted = expected(bench.kind, 'dataUnderRateZero');
+  const passes = server.received(4).then(() => 'passes');
+  assert.equal(await orNothing(passes, 'is held', wanted, 150), wanted);
   await rig.update('bandwidth', { attributes: { rate: 1000 } });
   assert.equal(String(await server.received(4)), 'held');
 }
 
 async function stallsTheEnd(bench: Bench) {
   const rig = await bench.rig({ echo: false });
-  await rig.add('bandwidth', { rate: 0 }, { stream: 'upstream' });
+  await rig.hold({ stream: 'upstream' });
   const { client, server } = await rig.open();
   client.socket.end();
-  const wanted = expected(bench.kind, 'endOfStreamUnderRateZero');
+  const wanted = expected(bench.kind, 'endOfStreamUnderHold');
   const passes = server.over.then(() => 'passes');
   assert.equal(await orNothing(passes, 'is held', wanted, 300), wanted);
-  await rig.remove('bandwidth');
+  await rig.remove('hold');
   assert.equal(await server.isOver(), 'fin');
 }
 

@@ -8,10 +8,10 @@ import { explain } from '#src/batch/hunt/repro/explain';
 import type { Repro } from '#src/batch/hunt/repro/repro';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
-import { parseScenario } from '#src/builtin/scenario/parse';
-import { playScenario } from '#src/builtin/scenario/play';
 import type { TestSpec } from '#src/run/spec/spec';
 import { systems } from '#src/systems/index';
+import { parseScenario } from '#study/scenario/parse';
+import { playScenario } from '#study/scenario/play';
 
 const [system = ''] = process.argv.slice(2);
 const seeds = [1, 2, 3, 4, 5, 6];

@@ -47,7 +47,7 @@ describe('a run of a YAML adapter', () => {
         system,
         world,
         workload: 'register',
-        nodes: more.join ? 2 : 1,
+        nodes: more.join || more.peers ? 2 : 1,
         rate: 50,
         time: 1,
         schedule,
@@ -107,6 +107,28 @@ describe('a run of a YAML adapter', () => {
       run('sim', 'store.mjs plain', { ...fields, startOrder: 'together' }),
       /did not start/,
     );
+  });
+
+  describe('whose node exits in the first election', () => {
+    const electing = (mode) =>
+      run('sim', '', {
+        command: `node election.mjs ${mode} {node} {client.host} {client.port} {peer.port} {peers}`,
+        peers: '{host}:{port}',
+        leads: { GET: '/status', field: 'leads' },
+      });
+
+    it('fails with the crash', async () => {
+      const { results } = await electing('crashes');
+      assert.equal(results.exitCode, 1);
+      assert.deepEqual(
+        results.failures.map(({ by }) => by),
+        ['crash'],
+      );
+      assert.match(results.failure.signature, /^crash: TypeError: Cannot set properties/);
+    });
+
+    it('is bad input if a file is missing', () =>
+      assert.rejects(electing('lacks-file'), /did not start.*ENOENT.*\nnext: /s));
   });
 
   it('tries namespaces if the cluster does not form behind proxies', async function () {

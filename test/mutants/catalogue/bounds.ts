@@ -45,7 +45,7 @@ export const boundsMutants: readonly Mutant[] = [
     breaks: ['state-is-bounded'],
     edits: [
       {
-        file: 'src/builtin/consensus/pbft/execution.ts',
+        file: 'study/algorithms/pbft/execution.ts',
         find: 'if (!used.has(digest)) batches.delete(digest);',
         replace: 'if (used.size < 0) batches.delete(digest);',
       },
@@ -131,7 +131,7 @@ export const boundsMutants: readonly Mutant[] = [
     breaks: ['old-data-is-released'],
     edits: [
       {
-        file: 'src/builtin/consensus/disk-paxos/core.ts',
+        file: 'study/algorithms/disk-paxos/core.ts',
         find: '    for (const disk of processor.disks) disk.saving = undefined;\n',
         replace: '',
       },
@@ -163,7 +163,7 @@ export const boundsMutants: readonly Mutant[] = [
     breaks: ['old-data-is-released'],
     edits: [
       {
-        file: 'src/builtin/consensus/disk-paxos/snapshots.ts',
+        file: 'study/algorithms/disk-paxos/snapshots.ts',
         find: 'if (disk.contactMs <= sinceMs) disk.saving = undefined;',
         replace: 'void disk;',
       },
@@ -179,7 +179,7 @@ export const boundsMutants: readonly Mutant[] = [
     breaks: ['old-data-is-released'],
     edits: [
       {
-        file: 'src/builtin/consensus/omni-paxos/leader.ts',
+        file: 'study/algorithms/omni-paxos/leader.ts',
         find: '  follower.promise = claim;\n',
         replace: '',
       },

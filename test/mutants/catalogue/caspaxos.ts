@@ -2,11 +2,11 @@
 
 import type { Mutant } from '../mutant.ts';
 
-const acceptors = 'src/builtin/consensus/caspaxos/acceptors.ts';
-const proposer = 'src/builtin/consensus/caspaxos/proposer.ts';
-const recovery = 'src/builtin/consensus/caspaxos/recovery.ts';
-const register = 'src/builtin/consensus/caspaxos/register.ts';
-const replica = 'src/builtin/consensus/caspaxos/replica.ts';
+const acceptors = 'study/algorithms/caspaxos/acceptors.ts';
+const proposer = 'study/algorithms/caspaxos/proposer.ts';
+const recovery = 'study/algorithms/caspaxos/recovery.ts';
+const register = 'study/algorithms/caspaxos/register.ts';
+const replica = 'study/algorithms/caspaxos/replica.ts';
 
 export const casPaxosMutants: readonly Mutant[] = [
   {

@@ -2,7 +2,7 @@
 
 import type { Mutant } from '../mutant.ts';
 
-const folder = 'src/builtin/consensus/disk-paxos';
+const folder = 'study/algorithms/disk-paxos';
 const disk = `${folder}/disk.ts`;
 const diskNode = `${folder}/disk-node.ts`;
 const follower = `${folder}/follower.ts`;

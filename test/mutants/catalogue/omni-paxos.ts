@@ -2,7 +2,7 @@
 
 import type { Mutant } from '../mutant.ts';
 
-const folder = 'src/builtin/consensus/omni-paxos';
+const folder = 'study/algorithms/omni-paxos';
 const ballot = `${folder}/ballot.ts`;
 const catchUp = `${folder}/catch-up.ts`;
 const claims = `${folder}/claims.ts`;

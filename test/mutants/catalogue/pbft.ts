@@ -2,7 +2,7 @@
 
 import type { Mutant } from '../mutant.ts';
 
-const folder = 'src/builtin/consensus/pbft';
+const folder = 'study/algorithms/pbft';
 const normalCase = `${folder}/normal-case.ts`;
 const statements = `${folder}/statements.ts`;
 const main = `${folder}/pbft.ts`;
@@ -27,7 +27,7 @@ export const pbftMutants: readonly Mutant[] = [
     breaks: ['I24'],
     edits: [
       {
-        file: 'src/builtin/consensus/pbft/core.ts',
+        file: 'study/algorithms/pbft/core.ts',
         find: '  slot.accepted = order;\n',
         replace: '  Object.assign(slot, { accepted: order, prepared: undefined });\n',
       },

@@ -166,7 +166,7 @@ export const quorumMutants: readonly Mutant[] = [
     breaks: ['I41'],
     edits: [
       {
-        file: 'src/builtin/consensus/omni-paxos/election.ts',
+        file: 'study/algorithms/omni-paxos/election.ts',
         find: '  if (canElect) elect(omni',
         replace: '  if (heard >= sizes.commit) elect(omni',
       },

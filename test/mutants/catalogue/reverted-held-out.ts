@@ -168,7 +168,7 @@ export const revertedHeldOut: readonly Mutant[] = [
     breaks: ['agreement'],
     edits: [
       {
-        file: 'src/builtin/consensus/omni-paxos/catch-up.ts',
+        file: 'study/algorithms/omni-paxos/catch-up.ts',
         find: 'if (isFar(omni, decided)) follower.promise =',
         replace: 'follower.promise =',
       },
@@ -186,7 +186,7 @@ export const revertedHeldOut: readonly Mutant[] = [
     breaks: ['progress'],
     edits: [
       {
-        file: 'src/builtin/consensus/disk-paxos/follower.ts',
+        file: 'study/algorithms/disk-paxos/follower.ts',
         find: '    processor.loading = undefined;\n    turnTo(processor, role);\n',
         replace: '    processor.loading = undefined;\n',
       },

@@ -119,7 +119,7 @@ export const revertedTuning: readonly Mutant[] = [
     breaks: ['durability'],
     edits: [
       {
-        file: 'src/builtin/consensus/omni-paxos/omni-paxos.ts',
+        file: 'study/algorithms/omni-paxos/omni-paxos.ts',
         find: "  if (input.kind === 'compact') return omni.out.take();\n",
         replace: '',
       },
@@ -137,7 +137,7 @@ export const revertedTuning: readonly Mutant[] = [
     breaks: ['one order per number'],
     edits: [
       {
-        file: 'src/builtin/consensus/pbft/recovery.ts',
+        file: 'study/algorithms/pbft/recovery.ts',
         find: '  if (pbft.newView !== undefined) takeOverAll(pbft, pbft.newView);\n',
         replace: '',
       },
@@ -155,7 +155,7 @@ export const revertedTuning: readonly Mutant[] = [
     breaks: ['progress'],
     edits: [
       {
-        file: 'src/builtin/consensus/viewstamped/state-transfer.ts',
+        file: 'study/algorithms/viewstamped/state-transfer.ts',
         find: "  vr.normalSequence = out.supersede('installed', generation(vr, snapshot));\n",
         replace:
           "  vr.viewSequence = out.supersede('installed', generation(vr, snapshot));\n  vr.normalSequence = vr.viewSequence;\n",
@@ -174,7 +174,7 @@ export const revertedTuning: readonly Mutant[] = [
     breaks: ['progress'],
     edits: [
       {
-        file: 'src/builtin/consensus/caspaxos/proposer.ts',
+        file: 'study/algorithms/caspaxos/proposer.ts',
         find: '  if (next !== undefined && sameBallot(next, promised)) return;\n',
         replace: '',
       },

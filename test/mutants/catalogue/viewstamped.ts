@@ -2,7 +2,7 @@
 
 import type { Mutant } from '../mutant.ts';
 
-const folder = 'src/builtin/consensus/viewstamped';
+const folder = 'study/algorithms/viewstamped';
 const backup = `${folder}/backup.ts`;
 const core = `${folder}/core.ts`;
 const main = `${folder}/viewstamped.ts`;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
-import { cutOff } from '#nemesis/schedule/strikes';
+import { cutOff, StrikeLog } from '#nemesis/schedule/strikes';
 import { rolesOf } from '#packages/core/metrics/coverage';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { strikesOf } from '#packages/core/metrics/strikes';
@@ -71,5 +71,39 @@ describe('per-node fault intervals (strikes)', () => {
       ['n1'],
     );
     assert.deepEqual(cutOff(nodes, bothWays('n1', 'n2')), []);
+  });
+});
+
+describe('a node that reaches a quorum', () => {
+  const done = async () => undefined;
+  function recorded() {
+    const world = {
+      nodes,
+      links: { cut: done, heal: done },
+      processes: { kill: done, pause: done, release: done },
+    };
+    const log = new StrikeLog(world as never, { nowNs: () => 0 });
+    return { ...log.world, quorate: () => nodes.filter((node) => log.reachesQuorum(node)) };
+  }
+  const into = (to: string, ...senders: string[]) => senders.map((from) => ({ from, to }));
+
+  it('needs both directions of its links, under all cuts together', async () => {
+    const { links, quorate } = recorded();
+    await links.cut('a', into('n1', 'n2', 'n3'), 'drop');
+    assert.deepEqual(quorate(), nodes);
+    await links.cut('b', into('n4', 'n1'), 'drop');
+    assert.deepEqual(quorate(), nodes.slice(1));
+    await links.heal('a');
+    assert.deepEqual(quorate(), nodes);
+  });
+
+  it('runs, and does not count peers that are killed or paused', async () => {
+    const { links, processes, quorate } = recorded();
+    await processes.kill('a', 'n5');
+    await processes.pause('b', 'n4');
+    await links.cut('c', into('n1', 'n2'), 'drop');
+    assert.deepEqual(quorate(), ['n3']);
+    await processes.release('b');
+    assert.deepEqual(quorate(), nodes.slice(0, 4));
   });
 });

@@ -1,11 +1,17 @@
 /** Headless Chromium for tests, if installed. */
 
+import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { closePages, patienceMs, sharedBrowser } from '#checkers/porcupine-ts/test/support/browser';
+import {
+  closePages,
+  drawn,
+  patienceMs,
+  sharedBrowser,
+} from '#packages/porcupine-ts/test/support/browser';
 
 /** `CHROMIUM` or Debian's default path; undefined if it does not exist. */
 export function chromiumPath(): string | undefined {
@@ -13,7 +19,7 @@ export function chromiumPath(): string | undefined {
   return existsSync(path) ? path : undefined;
 }
 
-export { drawn, launch } from '#checkers/porcupine-ts/test/support/browser';
+export { drawn, launch } from '#packages/porcupine-ts/test/support/browser';
 
 /** Counts the pixels of the `at`-th canvas that are close to a theme colour. */
 export const pixelsOf = (page: Page, at: number, color: string): Promise<number> =>
@@ -40,6 +46,45 @@ export const pixelsOf = (page: Page, at: number, color: string): Promise<number>
 export const linesIn = (page: Page, at = 0): Promise<string[]> =>
   page.evaluate(`[...document.querySelectorAll('.curves svg')[${at}].querySelectorAll('g')]
     .filter((one) => one.getBBox().width > 40).map((one) => one.getAttribute('class'))`);
+
+export const laptop = { width: 1366, height: 650 };
+
+/**
+ * Asserts that the page is no wider than a laptop or a phone, and leaves it at the phone's size.
+ */
+export async function assertFits(page: Page): Promise<void> {
+  for (const size of [laptop, { width: 390, height: 800 }]) {
+    await page.setViewportSize(size);
+    await drawn(page);
+    assert.equal(await page.evaluate('document.documentElement.scrollWidth'), size.width);
+  }
+}
+
+/**
+ * Prints the page on A4, and returns its number of pages and its text. Asserts that the paper is
+ * light, and that no table is cut off.
+ */
+export async function printed(page: Page): Promise<{ pages: number; text: string }> {
+  const size = page.viewportSize() ?? laptop;
+  const pdf = (await page.pdf({ format: 'A4' })).toString('latin1');
+  await page.setViewportSize({ width: 718, height: 1000 });
+  await page.emulateMedia({ media: 'print' });
+  const { text, ...look } = await page.evaluate<{ text: string }>(`(() => {
+    dispatchEvent(new Event('beforeprint'));
+    const isCut = (table) => table.getBoundingClientRect().right > innerWidth + 1;
+    const seen = {
+      text: document.body.innerText,
+      surface: getComputedStyle(document.body).getPropertyValue('--surface').replace('#ffffff', '#fff'),
+      cut: [...document.querySelectorAll('table')].filter(isCut).map((one) => one.caption?.textContent),
+    };
+    dispatchEvent(new Event('afterprint'));
+    return seen;
+  })()`);
+  assert.deepEqual(look, { surface: '#fff', cut: [] });
+  await page.emulateMedia({ media: null });
+  await page.setViewportSize(size);
+  return { pages: pdf.match(/\/Type \/Page\b/g)?.length ?? Infinity, text };
+}
 
 export interface Pages {
   /** Page errors, console messages and unexpected requests since the test began. */
@@ -86,7 +131,7 @@ export function pagesInBrowser(): Pages {
         if (request.url() !== url) complaints.push(`request: ${request.url()}`);
       });
       await page.goto(url);
-      await page.waitForSelector('html[data-ready]');
+      await page.waitForSelector('html[data-ready], canvas.drawing');
       return page;
     },
   };

@@ -5,7 +5,7 @@ import { encode } from '@msgpack/msgpack';
 import fc from 'fast-check';
 import { messageReader } from '#reports/trace/message-events';
 import { grpcDecoder } from '#src/adapter/yaml/proto';
-import { decodeMessages } from '#src/run/messages/decode';
+import { LogDecoder } from '#src/run/messages/decode';
 import { msgpackAt } from '#src/run/messages/msgpack';
 import { captureLimits, MessageCapture } from '#src/sim/runtime/net/capture';
 import { preface } from '#src/sim/runtime/net/http2/frames';
@@ -177,11 +177,11 @@ describe('decoding messages', () => {
     }
   });
 
-  it('keeps nothing after the limit, and says so', async () => {
+  it('keeps nothing after the limit, and says so', () => {
     const capture = new MessageCapture();
-    const add = (size) => capture.add({ from: 'n1', to: 'n2' }, new Uint8Array(size));
+    const add = (size) => capture.add({ from: 'n1', to: 'n2' }, new Uint8Array(size)).write;
     assert.deepEqual([add(1), add(captureLimits.bytes), add(1)], [0, undefined, undefined]);
-    assert.match((await decodeMessages([], capture)).notes[0], /first 64 MiB/);
+    assert.match([...new LogDecoder(capture).notes][0], /first 64 MiB/);
   });
 });
 

@@ -48,6 +48,19 @@ describe('an inferred mapping', () => {
       assert.equal(extended(known, other), undefined));
   }
 
+  it('gains the values of a decree, but none for a register', () => {
+    const prepare = { type: 'Prepare', group: 'key', ballot: 'b' };
+    const accept = { type: 'Accept', group: 'key', ballot: 'b' };
+    const decide = { type: 'Learn', group: 'key', value: 'v' };
+    const promise = { ...prepare, type: 'Promise' };
+    const valued = { ...accept, value: 'v' };
+    const register = { messages: { prepare, promise, accept } };
+    assert.equal(extended(register, later({ prepare, accept: valued })), undefined);
+    assert.equal(extended(register, later({ prepare, accept: valued, decide })), undefined);
+    const decree = { messages: { prepare, promise, accept: valued } };
+    assert.deepEqual(extended(decree, later({ accept: valued, decide })).messages.decide, decide);
+  });
+
   it('takes the order of a tie only while that is assumed', () => {
     const prepare = (node) => ({
       prepare: { type: 'Prepare', ballot: ['round', node] },

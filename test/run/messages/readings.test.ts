@@ -139,3 +139,30 @@ describe('the mapping of two builds', () => {
     assert.deepEqual(ofBoth(raft({ ask })).requestVote, { type: 'RequestVote', term: 'term' });
   });
 });
+
+describe('the acceptance of Paxos', () => {
+  /** Rounds in which the proposer reads between both phases, and gets `response`. */
+  const withReads = (response) =>
+    [1, 2, 3, 4, 5, 6].flatMap((ballot) => {
+      const last = { ballot: ballot - 1, value: 'x' };
+      return [
+        [{ type: 'Prepare' }, { type: 'Promise', accepted: last }],
+        [{ type: 'Query' }, response(last)],
+        [{ type: 'Accept', value: 'x' }, { type: 'Accepted' }],
+      ].flatMap(([request, reply]) => [
+        ...['n2', 'n3'].map((node) => ['n1', node, { ...request, key: 'k', ballot }] as const),
+        ...['n2', 'n3'].map((node) => [node, 'n1', { ...reply, key: 'k', ballot }] as const),
+      ]);
+    });
+
+  for (const [type, field] of [
+    ['Value', 'accepted'],
+    ['State', 'lastAccepted'],
+    ['LastAccepted', 'last'],
+  ]) {
+    it(`is the response to an accept request, and not ${type} with the field ${field}`, () => {
+      const { mappings } = proposalOf(withReads((last) => ({ type, [field]: last })));
+      assert.equal(Object(mappings.accepted).type, 'Accepted');
+    });
+  }
+});

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { messageReader } from '#reports/trace/message-events';
 import { fieldsOf } from '#reports/trace/message-fields';
 import { fieldsText } from '#reports/trace/message-text';
-import { decodeMessages } from '#src/run/messages/decode';
+import { LogDecoder } from '#src/run/messages/decode';
 import { LiveDecoder } from '#src/run/messages/live';
 import { MessageCapture } from '#src/sim/runtime/net/capture';
 
@@ -34,7 +34,7 @@ export async function decoded(
     for (let rest = Buffer.from(stream); rest.length > 0; ) {
       const bytes = rest.subarray(0, sizes[events.length % sizes.length]);
       rest = rest.subarray(bytes.length);
-      const write = capture.add({ from, to }, bytes, capture, from === 'n2');
+      const { write } = capture.add({ from, to }, bytes, capture, from === 'n2');
       capture.delivered(write, Math.min(delivered, bytes.length));
       events.push({
         timeNs: write * 1e6,
@@ -47,7 +47,8 @@ export async function decoded(
       });
     }
   }
-  const log = await decodeMessages(events, capture, format);
+  const decoder = new LogDecoder(capture, format);
+  const log = { events: await decoder.decode(events), notes: [...decoder.notes] };
   const stored = JSON.parse(JSON.stringify(log.events));
   const messages = stored.flatMap(messageReader()).filter(({ label }) => label !== 'framing');
   return { ...log, messages, texts: messages.map(({ text }) => text) };

@@ -58,16 +58,6 @@ describe('the work budget of a simulated program', function () {
     );
   }).timeout(60_000);
 
-  it('lets a test of an earlier release run to its recorded end', async () => {
-    const spec = await specOf('storm', 1, { sim: {}, time: 12, rate: 3, recoveryTimeoutMs: 500 });
-    assert.deepEqual(signaturesOf((await runInMemory(spec)).verdict).includes(storm), true);
-    const { ioModel: _, ...stored } = spec;
-    assert.equal(
-      signaturesOf((await runInMemory(stored)).verdict)[0],
-      'liveness: healed-cluster-serves',
-    );
-  });
-
   it('ends messages that multiply, also if they begin under a fault', async () => {
     const cut = { at: 500, for: 2400, target: 'n3', fault: { kind: 'pause' } };
     for (const schedule of [[kill(500)], [cut, kill(500)]]) {

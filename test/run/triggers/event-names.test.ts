@@ -36,9 +36,10 @@ describe('protocol event names in triggers', () => {
   });
 
   it('every event in the source of an algorithm is allowed', () => {
-    const cwd = join(import.meta.dirname, '../../../src/builtin/consensus');
+    const cwd = join(import.meta.dirname, '../../..');
     for (const [name, algorithm] of algorithms) {
-      const emitted = globSync(['*.ts', `${name}/*.ts`], { cwd }).flatMap((file) =>
+      const sources = [`src/builtin/consensus/{.,${name}}/*.ts`, `study/algorithms/${name}/*.ts`];
+      const emitted = globSync(sources, { cwd }).flatMap((file) =>
         [...readFileSync(join(cwd, file), 'utf8').matchAll(/\bev: '(\w+)'/g)].map(([, ev]) => ev),
       );
       assert.ok(emitted.includes((algorithm.log ?? algorithm.registers).firstEvent), name);

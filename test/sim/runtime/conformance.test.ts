@@ -57,8 +57,8 @@ describe('the simulated runtime behaves like Node', function () {
       const { stdout, stderr, code, refusal } = simulated.get(file);
       assert.notEqual(real.stdout, '');
       assert.equal(refusal, undefined);
-      assert.equal(stdout, real.stdout, stderr || undefined);
-      assert.equal(code, real.code, stderr || undefined);
+      assert.equal(stdout, real.stdout, stderr);
+      assert.equal(code, real.code, stderr);
     });
   }
 });

@@ -75,6 +75,31 @@ describe('the timers of simulated TCP', () => {
     it(title, async () => assert.equal(await outcome(options, steps), expected));
   }
 
+  /** n2 is in a blocking call while the SYN arrives, and loses power before it has responded. */
+  async function interruptedHandshake(restart: 'listens' | 'is closed' | 'never') {
+    const simulation = new Simulation({ seed: 1, environment: environmentSchema.parse({}) });
+    const { network, harness } = simulation;
+    const [a, b] = ['n1', 'n2'].map((name) => simulation.spawn(simulation.addMachine(name)));
+    const listen = (process) => network.listen({ process, accept: () => undefined }, 7000);
+    for (const process of [a, b]) process.handles += 1;
+    listen(b);
+    b.block(2e9);
+    const endpoint = network.connect(a, b.machine.address, 7000, 7001);
+    harness.at(1e9, () => [network.powerOff(b.machine), b.kill()]);
+    harness.at(3e9, () => {
+      if (restart === 'listens') listen(Object.assign(simulation.spawn(b.machine), { handles: 1 }));
+      if (restart !== 'never') network.powerOn(b.machine);
+    });
+    await simulation.run(() => new Promise<void>((done) => harness.at(1000e9, done)), Infinity);
+    return endpoint.error ?? endpoint.isConnected;
+  }
+
+  it('retransmit a SYN whose response a power loss has prevented', async () => {
+    assert.equal(await interruptedHandshake('listens'), true);
+    assert.equal(await interruptedHandshake('is closed'), 'ECONNREFUSED');
+    assert.equal(await interruptedHandshake('never'), 'ETIMEDOUT');
+  });
+
   it('reset an idle client when its node restarts', async () => {
     assert.equal(await outcome({}, { 1: 'off', 5: 'on' }, true), 'ECONNRESET at 5');
   });

@@ -27,7 +27,9 @@ import { isSalted, salt, saltedModule } from '../salt.ts';
 
 const bundles = join(root, '.cache', 'bundles');
 const sourceFolders =
-  'src packages nemesis workloads checkers reports sdk/typescript tools test/support'.split(' ');
+  'src packages nemesis workloads checkers reports study sdk/typescript tools test/support'.split(
+    ' ',
+  );
 const launcher = 'test/support/bundle/launch.ts';
 
 /** Longer than any suite that may still use the bundle. */

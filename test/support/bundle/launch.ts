@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { flushCompileCache, registerHooks } from 'node:module';
+import { pinDefaultSeeds } from '../default-seeds.ts';
 import { watchStarts } from '../pool/watch.ts';
 
 const sourceUrl = (source: string, bundle: URL): string =>
@@ -51,6 +52,9 @@ export async function launch(source: string, stub: string): Promise<void> {
     .includes('--import');
   if (!hasPreload) redirect('entries', bundle);
   if (/^src\/(cli|batch)\//.test(source)) watchStarts();
+  // Paths are temporary, so they cannot name the seeds.
+  if (source.startsWith('src/cli/'))
+    pinDefaultSeeds(process.argv.filter((word) => !word.includes('/')).join(' '));
   await import(hasPreload ? sourceUrl(source, bundle) : stub.replace(/\.js$/, '.bundled.js'));
   // Many of these programs are killed, and would never write it.
   flushCompileCache();

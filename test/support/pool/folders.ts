@@ -3,7 +3,7 @@
 export type Pool = 'cpu-bound' | 'real-time';
 
 const cpuBound =
-  /^checkers\/|^test\/integration\/(sim-[^/]+|algorithms|browser|cli|compatibility|corpus|examples|package|parts|scale|twin)\//;
+  /^packages\/|^test\/integration\/(sim-[^/]+|algorithms|browser|cli|compatibility|corpus|examples|package|parts|scale|twin)\//;
 
 /** For a file of the integration suite. */
 export function poolOf(file: string): Pool {

@@ -17,7 +17,10 @@ describe('source-address routing (crossing)', () => {
   it('routes each node through its own link to the port that it dialled', async function () {
     if (process.platform !== 'linux') return skip(this, 'needs Linux');
     const program = createServer({ allowHalfOpen: true }, (socket) => {
-      void text(socket).then((received) => socket.end(`heard ${received}`));
+      // `text` would destroy the socket at the end of its input.
+      const chunks: Buffer[] = [];
+      socket.on('data', (chunk) => chunks.push(chunk));
+      socket.on('end', () => socket.end(`heard ${Buffer.concat(chunks).toString()}`));
     });
     const port = await listening(program);
     const end = arrival(new Set([port]));

@@ -13,6 +13,7 @@ import type { At, System } from '#src/adapter/system';
 function cluster(
   system: (state: { members: string[]; leader: string }) => Partial<System>,
   observed = (leader: string) => [leader],
+  timing = {},
 ) {
   const state = { members: ['n1', 'n2', 'n3'], leader: 'n1' };
   const started: string[] = [];
@@ -38,7 +39,7 @@ function cluster(
       isUp: () => true,
       leaders,
     },
-    { patienceMs: 150, pauseMs: 10, rejoinMs: 10 },
+    { patienceMs: 150, pauseMs: 10, rejoinMs: 10, ...timing },
   );
   return { operator, members, started, steps, leaders, joins };
 }
@@ -94,6 +95,31 @@ describe("an adapter's administrative operations", () => {
     assert.equal((await operator.changeMembers(without('n1'))).kind, 'confirmed');
     assert.deepEqual(members.nodes, ['n2', 'n3', 'n4']);
     await assert.rejects(operator.startSpare(), Unavailable);
+  });
+
+  it('retry at a pause that doubles up to `maxPauseMs`, and else stays', async () => {
+    const timesOfRequests = async (maxPauseMs) => {
+      let nowMs = 0;
+      const times = [];
+      // A deadline is an unreferenced sleep, and never comes first.
+      const sleep = async (ms, ref = true) => {
+        if (!ref) await new Promise(() => undefined);
+        nowMs += ms;
+      };
+      const refusing = () => ({
+        async remove() {
+          times.push(nowMs);
+          throw new Error('not now');
+        },
+        members: async () => ['n1', 'n2', 'n3'],
+      });
+      const time = { nowMs: () => nowMs, sleep };
+      const { operator } = cluster(refusing, undefined, { maxPauseMs, time });
+      await operator.changeMembers(without('n3'));
+      return times.slice(0, 5);
+    };
+    assert.deepEqual(await timesOfRequests(40), [0, 10, 30, 70, 110]);
+    assert.deepEqual(await timesOfRequests(undefined), [0, 10, 20, 30, 40]);
   });
 
   it('name the leader when it is itself removed', async () => {

@@ -209,13 +209,13 @@ describe('the file of an adapter', () => {
     return systemNamed(join(folder, name));
   };
 
-  it('may be UTF-16, and have an upper-case extension', async () => {
+  it('may have CRLF and an upper-case extension, but not be UTF-16', async () => {
     const text = readFileSync('examples/systems/etcd-gateway.yaml', 'utf8').replaceAll(
       '\n',
       '\r\n',
     );
     assert.equal(await saved('KV.YAML', text), 'etcd-gateway');
-    assert.equal(await saved('wide.yml', Buffer.from(`\ufeff${text}`, 'utf16le')), 'etcd-gateway');
+    await assert.rejects(saved('wide.yml', Buffer.from(`\ufeff${text}`, 'utf16le')), /not UTF-8/);
   });
 
   it('names a no-break space, and a number in quotes', async () => {

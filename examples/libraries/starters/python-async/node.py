@@ -1,4 +1,4 @@
-"""An async node without replication: n1 serves everything. See docs/async-nodes.md."""
+"""An async node without replication: n1 serves everything. See docs/stepped-nodes.md."""
 
 from dissent_async import IO, Store, serve
 

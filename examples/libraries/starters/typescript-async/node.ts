@@ -1,4 +1,4 @@
-/** An async node without replication: n1 serves everything. See docs/async-nodes.md. */
+/** An async node without replication: n1 serves everything. See docs/stepped-nodes.md. */
 
 import { type Request, Store, serve } from 'dissent/async-node';
 

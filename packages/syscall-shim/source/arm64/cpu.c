@@ -71,3 +71,5 @@ void arch_command(long, long, long, long, long) {}
 void note_generated_code(void) {}
 
 void note_round_trip(void) {}
+
+void count_trap(long) {}

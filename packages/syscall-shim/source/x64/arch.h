@@ -37,5 +37,8 @@ static inline long real_call(long number, long a, long b, long c, long d, long e
 
 static inline void call_without_arguments(long number) { __asm__ volatile("syscall" : "+a"(number) : : "rcx", "r11", "memory"); }
 
+/* direct-calls.c */
+void map_direct_calls(void);
+
 /* The instruction cache is coherent. */
 static inline void flush_code(const void *) {}

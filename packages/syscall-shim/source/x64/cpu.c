@@ -3,18 +3,21 @@
 #include <asm/prctl.h>
 #include <cpuid.h>
 #include <elf.h>
+#include <linux/prctl.h>
 #include "shim.h"
 
 #define DEFAULT_MXCSR 0x1f80
 #define CPUID 0xa20f
-/* Replaces cpuid in mapped code. */
-#define CLTS 0x060f
 #define RDTSC 0x310f
 #define RDTSCP 0xf9010f
+/* These replace the three in mapped code. */
+#define CLTS 0x060f
+#define RDMSR 0x320f
+#define SWAPGS 0xf8010f
 #define WATCHED_MAPPINGS 8
 #define WATCHED_ROUND_TRIPS 256
 
-static bool has_fsgsbase;
+static bool has_fsgsbase, traps_counter;
 static long trapping_round_trips;
 
 static long auxiliary_value(const long *stack, long type) {
@@ -26,7 +29,8 @@ static long auxiliary_value(const long *stack, long type) {
 
 bool prepare_launcher(const long *stack) {
   has_fsgsbase = auxiliary_value(stack, AT_HWCAP2) & HWCAP2_FSGSBASE;
-  return true;
+  map_direct_calls();
+  return REAL(prctl, PR_SET_TSC, PR_TSC_ENABLE) == 0;
 }
 
 void prepare_first_thread(void) { current->fpu->legacy.mxcsr = DEFAULT_MXCSR; }
@@ -40,9 +44,16 @@ static void trap_cpuid(long round_trips) {
   if (round_trips > trapping_round_trips) trapping_round_trips = round_trips;
 }
 
+/* The same holds for the counter, whose trap is in a control register. */
+static void trap_counter(void) {
+  if (!traps_counter && REAL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV) < 0) REAL(exit_group, 1);
+  traps_counter = true;
+}
+
 /* A just-in-time compiler examines the CPU with the first code that it generates. */
 void note_generated_code(void) {
   static long count;
+  trap_counter();
   if (count++ < WATCHED_MAPPINGS) trap_cpuid(WATCHED_ROUND_TRIPS);
 }
 
@@ -91,8 +102,8 @@ bool emulate_instruction(void) {
     emulate_cpuid();
     return true;
   }
-  bool reads_core = is_at_instruction(RDTSCP, 3);
-  if (!reads_core && !is_at_instruction(RDTSC, 2)) return false;
+  bool reads_core = is_at_instruction(RDTSCP, 3) || is_at_instruction(SWAPGS, 3);
+  if (!reads_core && !is_at_instruction(RDTSC, 2) && !is_at_instruction(RDMSR, 2)) return false;
   registers[REG_RIP] += reads_core ? 3 : 2;
   u64 ticks = read_counter();
   registers[REG_RAX] = (unsigned)ticks;
@@ -143,6 +154,7 @@ void arch_command(long kind, long a, long b, long c, long d) {
     current->registers[REG_RDX] = d;
     break;
   case COMMAND_TRAP_CPUID: trap_cpuid(a); break;
+  case COMMAND_TRAP_COUNTER: trap_counter(); break;
   case COMMAND_CPUID: read_cpuid(a, b); break;
   }
 }

@@ -1,5 +1,6 @@
 /* The parts of the shim that C cannot express. */
 #include <sys/syscall.h>
+#include "protocol.h"
 
 #define GLOBAL(name) .globl name; .hidden name; name:
 /* x87, SSE, AVX, AVX-512 and APX. */
@@ -62,6 +63,40 @@ GLOBAL(resume)
   mov 112(%rdi), %rcx
   mov 64(%rdi), %rdi
   iretq
+
+/* A rewritten call jumps to one of these. Like `syscall`, they may change rcx and r11. */
+  .balign 16
+GLOBAL(direct_entries)
+  .set index, 0
+  .rept LIMIT_DIRECT_CALLS
+  mov $index, %ecx
+  jmp save_context
+  .balign 16
+  .set index, index + 1
+  .endr
+GLOBAL(direct_entries_end)
+
+/* Builds what a trap would, on the trap handler's stack: the vector registers, and a gregset_t. */
+save_context:
+  mov %rsp, %r11
+  mov trap_fpu(%rip), %rsp
+  push %rsp /* fpregs */
+  .rept 5
+  push $0 /* from cr2 down to csgsfs */
+  .endr
+  pushfq
+  push $0 /* rip */
+  .irp name, r11, rcx, rax, rdx, rbx, rbp, rsi, rdi, r15, r14, r13, r12, r11, r10, r9, r8
+  push %\name
+  .endr
+  cld
+  mov $FPU_FEATURES, %eax
+  xor %edx, %edx
+  mov trap_fpu(%rip), %rdi
+  xsave64 (%rdi)
+  lea -40(%rsp), %rdi /* as a ucontext_t */
+  mov %rcx, %rsi
+  call enter_directly
 
 GLOBAL(vdso_start)
   .incbin "vdso.so"

@@ -152,18 +152,28 @@ export class EventList {
     return shown[at === -1 ? first + Math.min(0, by) : at + by];
   }
 
+  /** Whether a filter that the reader has set hides the event. Routine ones are hidden anyway. */
+  #isFilteredOut(event: RunEvent): boolean {
+    const isSet =
+      this.#search.value + this.#node.value !== '' ||
+      this.#notable.checked ||
+      this.#kinds.get(event.kind)?.checked === false;
+    return isSet && !this.shown.includes(event);
+  }
+
+  /** Moves to the page's cursor, and keeps the reader's filters. */
   follow({ timeMs, event }: Cursor): void {
-    if (event === undefined) this.moveTo(timeMs);
-    else this.#show(event);
+    if (event === undefined || this.#isFilteredOut(event)) this.moveTo(timeMs);
+    else this.reveal(event);
   }
 
   select(event: RunEvent): void {
-    this.#show(event);
+    this.reveal(event);
     this.onSelect?.(event.timeMs, event);
   }
 
   /** Moves to an event, and clears the filters that hide it. */
-  #show(event: RunEvent): void {
+  reveal(event: RunEvent): void {
     if (!this.shown.includes(event)) {
       [this.#search.value, this.#node.value, this.#notable.checked] = ['', '', false];
       const box = this.#kinds.get(event.kind);

@@ -1,18 +1,18 @@
 /** The chain of evidence. Each step moves the cursor to its event. */
 
 import type { EvidenceStep } from '../../../run/results.ts';
-import type { RunEvent } from '../../../run/types.ts';
 import type { SourceLine } from '../../../source/types.ts';
 import { seconds } from '../../text.ts';
 import type { Cursor } from '../cursor.ts';
 import { h } from '../dom.ts';
+import type { EventList } from './event-list.ts';
 
 export type Step = EvidenceStep | SourceLine;
 
 export function evidenceSteps(
   steps: readonly Step[],
   cursor: Cursor,
-  eventOf: (step: EvidenceStep) => RunEvent | undefined,
+  list: EventList,
 ): HTMLElement {
   const items = steps.map((step) => {
     const { timeMs, kind, text } = step;
@@ -22,9 +22,11 @@ export function evidenceSteps(
       seconds(timeMs),
     );
     const item = h('li', { class: `step-${kind}` }, link, h('span', {}, text));
-    item.addEventListener('click', () =>
-      cursor.move(timeMs, 'stack' in step ? undefined : eventOf(step), step),
-    );
+    item.addEventListener('click', () => {
+      const event = 'stack' in step ? undefined : list.eventOf(step);
+      if (event !== undefined) list.reveal(event);
+      cursor.move(timeMs, event, step);
+    });
     cursor.onMove(() => {
       item.ariaCurrent = timeMs === cursor.timeMs ? 'time' : null;
     });

@@ -12,7 +12,6 @@ import { laneKeys } from '../charts/lanes.ts';
 import { lanesChart } from '../charts/lanes-chart.ts';
 import { h, key, reveal } from '../dom.ts';
 import type { NumberedFault } from '../fault-words.ts';
-import { linksToDiagram } from '../linked-view.ts';
 import type { TimeView } from '../time-view.ts';
 import { EventList } from './event-list.ts';
 import { runEvents } from './run-events.ts';
@@ -113,8 +112,7 @@ export function nodesTimeline(
     list.element,
   );
   openAtFailure(data, view);
-  if (getHashParam('events') !== undefined || linksToDiagram())
-    requestAnimationFrame(() => element.scrollIntoView());
+  if (getHashParam('events') !== undefined) requestAnimationFrame(() => element.scrollIntoView());
   return { ...listed, element, redraw: () => lanes.redraw(), list, select: follow(view, list) };
 }
 

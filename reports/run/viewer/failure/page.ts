@@ -6,9 +6,8 @@ import { h } from '../../../kit/viewer/dom.ts';
 import type { EventList } from '../../../kit/viewer/events/event-list.ts';
 import { evidenceSteps, type Step } from '../../../kit/viewer/events/evidence-steps.ts';
 import type { TimelineEvents } from '../../../kit/viewer/events/nodes-timeline.ts';
-import { linksToDiagram } from '../../../kit/viewer/linked-view.ts';
 import { messagesSection } from '../../../kit/viewer/sequence/diagram.ts';
-import { banner, causeList, facts, figures } from '../../../kit/viewer/summary.ts';
+import { banner, brand, causeList, facts, figures } from '../../../kit/viewer/summary.ts';
 import type { TimeView } from '../../../kit/viewer/time-view.ts';
 import { failureMs } from '../../../sequence/steps.ts';
 import { outagesIn } from '../../../state/outages.ts';
@@ -32,6 +31,7 @@ export interface Sections {
 
 function connect(cursor: Cursor, list: EventList, view: TimeView): void {
   list.onSelect = (timeMs, event) => cursor.move(timeMs, event, list);
+  view.moveCursor = (timeMs) => cursor.move(timeMs);
   cursor.onMove((mover) => {
     const { timeMs } = cursor;
     if (mover !== list) list.follow(cursor);
@@ -56,7 +56,7 @@ function open({ cursor, evidence, events }: Failure, list: EventList, view: Time
 
 function firstTab({ data }: Failure, hasMessages: boolean): string {
   if (getHashParam('events') !== undefined) return 'events';
-  if (linksToDiagram() || getHashParam('operation') !== undefined) return 'timeline';
+  if (getHashParam('operation') !== undefined) return 'timeline';
   if (data.events?.threads?.nodes.some(({ groups }) => groups.some(isBlocked))) return 'threads';
   if (hasMessages) return 'messages';
   return data.anomalies[0]?.operations.length ? 'anomalies' : 'events';
@@ -79,7 +79,7 @@ function whyNoLines({ source }: Failure['data']): HTMLElement | null {
 }
 
 function evidencePane({ data, steps: all, cursor }: Failure, list: EventList): HTMLElement {
-  const steps = evidenceSteps(all, cursor, (step) => list.eventOf(step));
+  const steps = evidenceSteps(all, cursor, list);
   const pane = h(
     'details',
     { id: 'evidence', class: 'pane', open: '' },
@@ -124,12 +124,7 @@ export function failurePage(
   const element = h(
     'div',
     { class: 'failure' },
-    h(
-      'header',
-      {},
-      banner(data),
-      h('p', { class: 'brand' }, h('b', {}, 'Dissent'), data.test.name),
-    ),
+    h('header', {}, banner(data), brand(data)),
     h('div', { class: 'time pane' }, scrubber(failure), stepper(failure, list)),
     evidencePane(failure, list),
     statePane(failure),

@@ -1,58 +1,64 @@
-/** One of a program's own clients in the step loop or the precise simulator. */
+/**
+ * Drives one client that the tested program implements itself, outside an episode. It passes the
+ * workload's request, the nodes' replies and the due timers to the client as inputs, and performs
+ * the client's effects. It submits nothing further until the program has responded to the last
+ * inputs.
+ */
 
 import type { ClientNetwork } from '../../../system-kind/step-loop.ts';
-import { commonStartMs, missedTimeoutsMax } from '../clock.ts';
+import { commonStartMs } from '../clock.ts';
 import type { Effect, Input, Request } from '../contract.ts';
 import type { Exchange, Receiver } from '../exchange.ts';
 import type { Payload } from '../payload.ts';
+import { NodeTimer, type Timing } from '../timer.ts';
 import { Connection, type Server } from './connection.ts';
 import { isReturn, type Return } from './contract.ts';
 import { returnText } from './outcome.ts';
 import type { ClientEvent } from './trail.ts';
 
-export interface CallerParts {
+export interface CallerParts extends Timing {
   readonly network: ClientNetwork;
   readonly servers: readonly Server[];
-  readonly tickMs: number;
-  readonly electionTimeoutMs: number;
   nowNs(): number;
   /** Returns when a message that is sent now arrives. */
   arrivalNs(): number;
-  /** Has `advance` called at that time, or sooner. */
+  /** Arranges for `advance` to be called at that time, or sooner. */
   wakeAt(ns: number): void;
   note(event: ClientEvent): void;
-  /** Gets a line of a client's log, or its panic. */
+  /** Called with a client's log lines and with its panic. */
   report(effect: Extract<Effect, { type: 'log' | 'panic' }>): void;
 }
 
 export interface Call {
   readonly request: Request;
   readonly sinceNs: number;
-  /** Undefined once the workload has stopped waiting. `server` has sent the last message. */
+  /**
+   * Called with the client's result, and with the node that sent it the last message. It is
+   * undefined once the workload has stopped waiting.
+   */
   onReturn: ((effect: Return, server: string | undefined) => void) | undefined;
 }
 
-/** A network of calls reports a silent node after this many election timeouts. */
-const patience = 2;
+/** An `rpc` network reports a silent node after this many election timeouts. */
+const rpcSilenceTimeouts = 2;
 
 export class Caller implements Receiver {
   readonly name: string;
   readonly connections: ReadonlyMap<string, Connection>;
   call: Call | undefined;
-  /** See `OpenCall`. */
+  /** How often the client has sent a message to another node than its previous one. */
   switches = 0;
   #target: string | undefined;
-  /** These three are on its own clock. */
+  /** The skew of the client's clock. The timer follows that clock. */
   skewMs = 0;
-  nextTickMs: number;
-  timerMs = Infinity;
+  readonly timer: NodeTimer;
   lastNow: number;
   readonly #parts: CallerParts;
   readonly #exchange: Exchange;
-  #unsent: Request | undefined;
+  #unsubmittedRequest: Request | undefined;
   #server: string | undefined;
   #received: Effect[] = [];
-  /** Whether the program has yet to respond to its inputs. */
+  /** Whether the program has yet to respond to this client's inputs. */
   #isStepping = false;
 
   constructor(name: string, exchange: Exchange, parts: CallerParts) {
@@ -61,7 +67,8 @@ export class Caller implements Receiver {
     this.#parts = parts;
     this.#exchange = exchange;
     this.lastNow = this.#now;
-    this.nextTickMs = this.lastNow + parts.tickMs;
+    this.timer = new NodeTimer(name, parts);
+    this.timer.nextTickMs = this.lastNow + parts.tickMs;
     exchange.attach(name, this);
   }
 
@@ -76,7 +83,7 @@ export class Caller implements Receiver {
   }
 
   begin(call: Call): void {
-    [this.call, this.#unsent, this.#server] = [call, call.request, undefined];
+    [this.call, this.#unsubmittedRequest, this.#server] = [call, call.request, undefined];
     this.#parts.note({ kind: 'requested', client: this.name, request: call.request });
     this.#parts.wakeAt(0);
   }
@@ -102,7 +109,7 @@ export class Caller implements Receiver {
     this.#parts.wakeAt(dueNs);
   }
 
-  /** Performs its effects, delivers its requests, and submits the inputs that are due. */
+  /** Performs the client's effects, delivers its requests, and submits the inputs that are due. */
   advance(): void {
     const parts = this.#parts;
     const nowNs = parts.nowNs();
@@ -115,16 +122,20 @@ export class Caller implements Receiver {
       for (const { dueNs } of [...connection.requests, ...connection.replies])
         if (dueNs > nowNs) parts.wakeAt(dueNs);
     }
-    if (this.#isStepping || this.#disconnects()) return;
+    if (this.#isStepping || this.#reportBrokenConnection()) return;
     this.#submitDue();
-    const dueMs = Math.ceil(Math.min(this.nextTickMs, this.timerMs));
+    const dueMs = Math.ceil(this.timer.dueMs);
     parts.wakeAt(1 + (dueMs - commonStartMs - this.skewMs) * 1e6);
   }
 
-  /** The input comes alone and at the client's last time, for the same reason as in an episode. */
-  #disconnects(): boolean {
+  /**
+   * Tells the client of one broken connection, and returns whether it did. The input comes without
+   * ticks or timers, and has the client's previous time. Otherwise a timer could send a request
+   * first, which the client would then consider failed although its new connection delivers it.
+   */
+  #reportBrokenConnection(): boolean {
     const { network, electionTimeoutMs } = this.#parts;
-    const [nowNs, patienceNs] = [this.#parts.nowNs(), patience * electionTimeoutMs * 1e6];
+    const [nowNs, patienceNs] = [this.#parts.nowNs(), rpcSilenceTimeouts * electionTimeoutMs * 1e6];
     for (const [from, connection] of this.connections) {
       if (!connection.isBroken(network, nowNs, patienceNs)) continue;
       connection.close();
@@ -137,17 +148,8 @@ export class Caller implements Receiver {
   }
 
   #submitDue(): void {
-    const { tickMs, electionTimeoutMs } = this.#parts;
     const [node, now] = [this.name, this.#now];
-    const due = Math.floor((now - this.nextTickMs) / tickMs) + 1;
-    const most = Math.ceil((missedTimeoutsMax * electionTimeoutMs) / tickMs);
-    this.nextTickMs += due * tickMs;
-    for (let left = Math.min(due, most); left > 0; left -= 1)
-      this.submit({ type: 'tick', node, now });
-    if (now >= this.timerMs) {
-      this.timerMs = Infinity;
-      this.submit({ type: 'wake', node, now });
-    }
+    this.timer.fire(now, now, this);
     for (const [from, connection] of this.connections) {
       for (const body of connection.take('replies', this.#parts.nowNs())) {
         this.#server = from;
@@ -155,19 +157,20 @@ export class Caller implements Receiver {
         this.submit({ type: 'message', node, now, from, body });
       }
     }
-    if (this.#unsent) this.submit({ type: 'request', node, now, body: this.#unsent });
-    this.#unsent = undefined;
+    if (this.#unsubmittedRequest)
+      this.submit({ type: 'request', node, now, body: this.#unsubmittedRequest });
+    this.#unsubmittedRequest = undefined;
   }
 
   #arrived(node: string, isReply: boolean, body: Payload): void {
-    const letter = { client: this.name, node, isReply, body };
-    this.#parts.note({ kind: 'arrived', arrival: 'ordinary', ...letter });
+    const packet = { client: this.name, node, isReply, body };
+    this.#parts.note({ kind: 'arrived', arrival: 'ordinary', ...packet });
   }
 
   #perform(effect: Effect): void {
     const { call } = this;
     if (effect.type === 'send') this.send(effect.to, false, effect.body);
-    else if (effect.type === 'timer') this.timerMs = Math.ceil(effect.at);
+    else if (effect.type === 'timer') this.timer.set(effect.at);
     else if (effect.type === 'log' || effect.type === 'panic') this.#parts.report(effect);
     else if (isReturn(effect) && effect.id === call?.request.id) {
       this.call = undefined;

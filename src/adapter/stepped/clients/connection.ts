@@ -3,16 +3,16 @@
 import type { ClientNetwork } from '../../../system-kind/step-loop.ts';
 import type { Payload } from '../payload.ts';
 
-/** A node, as its clients find it. */
+/** A node as its clients see it. */
 export interface Server {
   readonly name: string;
-  /** Differs for each of its processes. Undefined while it is down. */
+  /** A value that identifies the node's current process, or undefined while the node is down. */
   readonly process: unknown;
-  /** Whether a fault refuses its clients, or holds their messages, as a pause does. */
+  /** Whether a fault refuses the node's clients, or holds their messages back as a pause does. */
   readonly access: 'open' | 'refused' | 'held';
-  /** Whether it is paused, or a partition separates it from another node. */
+  /** Whether the node is paused, or a partition separates it from another node. */
   readonly isImpaired: boolean;
-  /** Called for each message that a client sends to it. */
+  /** Counts a message that a client sends to the node. */
   count(): void;
   receive(client: string, body: Payload): void;
 }
@@ -22,12 +22,15 @@ interface InFlight {
   readonly dueNs: number;
 }
 
-/** It loses messages only when it breaks, and never delivers one late. */
+/** A connection loses messages only when it breaks, and never delivers one after that. */
 export class Connection {
   readonly server: Server;
   requests: InFlight[] = [];
   replies: InFlight[] = [];
-  /** Defined since its first message: the process at its other end, and its last activity. */
+  /**
+   * The node's process to which the connection was opened, and the time of its last activity. It is
+   * undefined until the first message is sent.
+   */
   open: { readonly process: unknown; activeNs: number } | undefined;
 
   constructor(server: Server) {
@@ -51,8 +54,8 @@ export class Connection {
   }
 
   /**
-   * Whether the client notices now that it has broken. A network of calls also reports a node that
-   * a fault keeps from responding, after `patienceNs`.
+   * Returns whether the client notices now that the connection has broken. After `patienceNs`, an
+   * `rpc` network also reports a node that a fault keeps from responding.
    */
   isBroken(network: ClientNetwork, nowNs: number, patienceNs: number): boolean {
     const { open, server } = this;

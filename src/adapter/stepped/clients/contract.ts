@@ -1,4 +1,6 @@
-/** What the contract adds for a program with its own client; see docs/own-clients.md. */
+/**
+ * The additions to the node contract for a program with its own clients. See docs/own-clients.md.
+ */
 
 import { show } from '#reports/kit/text';
 import type { Effect, Input } from '../contract.ts';
@@ -10,7 +12,7 @@ export type Return = Extract<Effect, { type: 'respond' | 'refuse' | 'indetermina
 export const isReturn = (effect: Effect): effect is Return =>
   effect.type === 'respond' || effect.type === 'refuse' || effect.type === 'indeterminate';
 
-/** `number` counts from 1. */
+/** Returns the name of a client. Numbers begin at 1. */
 export const clientName = (number: number): string => `c${number}`;
 
 export const isClientName = (name: unknown): boolean =>
@@ -19,7 +21,7 @@ export const isClientName = (name: unknown): boolean =>
 const onlyOfNodes = ['write', 'role', 'apply', 'snapshot', 'members'];
 const onlyOfClients = ['client', 'indeterminate'];
 
-/** Says why this participant may not have the effect, if it may not. */
+/** Returns why the effect is not allowed for its node or client, or undefined if it is allowed. */
 export function misplaced({ type, node, to }: Record<string, unknown>): string | undefined {
   if (!isClientName(node))
     return onlyOfClients.includes(String(type)) ? 'only a client has this effect' : undefined;
@@ -27,7 +29,10 @@ export function misplaced({ type, node, to }: Record<string, unknown>): string |
   return type === 'send' && isClientName(to) ? 'a client sends only to nodes' : undefined;
 }
 
-/** Throws ContractError if a client has started as anything else, as it does with old glue. */
+/**
+ * Throws ContractError if the program did not respond to a client's `start` with the effect
+ * `client`. A glue without support for clients starts a node instead.
+ */
 export function checkClientStarts(inputs: readonly Input[], effects: readonly Effect[]): void {
   for (const input of inputs) {
     if (input.type !== 'start' || !input.client) continue;

@@ -4,7 +4,7 @@ import type { Outcome } from '#packages/core/client/connection';
 import { shorten, show } from '#reports/kit/text';
 import type { Return } from './contract.ts';
 
-/** The outcome of a request that has not succeeded. */
+/** Returns the outcome of a request that has not succeeded. */
 export function failureOf(
   effect: Exclude<Return, { type: 'respond' }>,
 ): Exclude<Outcome, { kind: 'ok' }> {
@@ -13,7 +13,7 @@ export function failureOf(
   return { kind: 'unknown', error: `the client reported an indeterminate result${reason}` };
 }
 
-/** Follows the client's name in the event log. */
+/** Describes a client's result for the event log, where the text follows the client's name. */
 export function returnText(effect: Return): string {
   if (effect.type === 'respond') return `returned ${show(effect.value ?? null, 80)}`;
   return failureOf(effect).error.replace('the client ', '');

@@ -1,6 +1,10 @@
 /**
- * A program's own clients in the step loop and the precise simulator. After an operation's timeout,
- * its client goes on trying, and an idle or a new one takes over.
+ * Runs a program's own clients behind the workload's connections, in the step loop and the precise
+ * simulator. When an operation times out, its client keeps trying, and an idle or a new client
+ * serves the next operation.
+ *
+ * The program implements these clients itself, with their retries and sessions. A `Caller` drives
+ * each of them.
  */
 
 import {
@@ -39,7 +43,7 @@ export interface PoolParts {
   readonly latencyMs: Spread;
   readonly servers: readonly Server[];
   readonly output: ProgramOutput;
-  /** Returns the exchange of a client that starts. */
+  /** Returns the exchange for a client that is starting. */
   attach(client: string): Exchange;
   detach(client: string): void;
   nextId(): number;
@@ -48,10 +52,13 @@ export interface PoolParts {
   onMistake(problem: string): void;
 }
 
-/** With more clients that nobody waits for, the last one crashes. The first may be stuck. */
+/**
+ * The limit for clients whose operation the workload has abandoned. Beyond it, the newest ones are
+ * crashed. The oldest are kept, because they may be stuck.
+ */
 const abandonedMax = 8;
 
-/** Ends the requests of an operation that has not succeeded. */
+/** Ends an operation whose request has not succeeded, so that it makes no further request. */
 class Failure extends Error {
   readonly outcome: Outcome;
 
@@ -61,29 +68,34 @@ class Failure extends Error {
   }
 }
 
-/** A connection of the workload. */
+/** A connection of the workload, which owns at most one client at a time. */
 interface Owner {
   readonly home: string;
-  /** Ends its latest operation, unless that has ended. */
+  /**
+   * Ends the connection's latest operation with an unknown outcome, unless it has already ended.
+   */
   abandon: ((error: string) => void) | undefined;
 }
 
-/** An emulated operation makes several calls. */
+/**
+ * One operation of the workload. It makes several calls if the harness emulates it with simpler
+ * operations.
+ */
 interface Operation {
   readonly owner: Owner;
   readonly calls: Call[];
-  /** The node from which its client has heard last. */
+  /** The node from which the operation's client last received a message. */
   server: string;
 }
 
 export class ClientPool {
-  /** How many names have been used. */
+  /** The number of client names that have been used. */
   started = 0;
   readonly #parts: PoolParts;
   readonly #shared: CallerParts;
   readonly #callers = new Map<string, Caller>();
-  readonly #owned = new Map<Owner, Caller>();
-  readonly #wakes = new Set<number>();
+  readonly #callerByOwner = new Map<Owner, Caller>();
+  readonly #scheduledWakesNs = new Set<number>();
   #messages = 0;
 
   constructor(parts: PoolParts) {
@@ -104,7 +116,7 @@ export class ClientPool {
     };
   }
 
-  /** Adds a client whose program is running, or is about to be started. */
+  /** Adds a client that is already running in the program, or is about to be started. */
   add(name: string): Caller {
     const caller = new Caller(name, this.#parts.attach(name), this.#shared);
     this.#callers.set(name, caller);
@@ -112,12 +124,12 @@ export class ClientPool {
     return caller;
   }
 
-  /** Takes a node's message to a client. */
+  /** Sends a node's message to a client. */
   reply(node: string, client: string, body: Payload): void {
     this.#callers.get(client)?.send(node, true, body);
   }
 
-  /** What it replaces in a running system. */
+  /** The functions of a running system that the pool replaces. */
   get session(): Required<Pick<RunningSystem, 'connect' | 'openCalls'>> {
     return { connect: (node) => this.#connect(node), openCalls: () => this.#openCalls() };
   }
@@ -135,14 +147,17 @@ export class ClientPool {
     });
   }
 
-  /** `home` is the node that the history names, unless another one has served. */
+  /**
+   * Opens a connection for the workload. The history names the node `home`, unless another node has
+   * served the operation.
+   */
   #connect(home: string): Connection {
     const owner: Owner = { home, abandon: undefined };
     return {
       call: (call, timeoutMs) => this.#call(owner, call, timeoutMs),
       close: () => {
         owner.abandon?.('the connection was closed');
-        this.#owned.delete(owner);
+        this.#callerByOwner.delete(owner);
       },
     };
   }
@@ -200,14 +215,17 @@ export class ClientPool {
     return { kind: 'unknown', error: error.message };
   }
 
-  /** A process keeps its client, because that may guarantee the order of a session. */
+  /**
+   * Returns the client for a connection's next request. A connection keeps its client if possible,
+   * because that client may guarantee the order of its session.
+   */
   #callerOf(owner: Owner): Caller {
-    const own = this.#owned.get(owner);
+    const own = this.#callerByOwner.get(owner);
     if (own && own.call === undefined) return own;
-    const taken = new Set(this.#owned.values());
+    const taken = new Set(this.#callerByOwner.values());
     const idle = this.#callers.values().find((one) => !one.call && !taken.has(one));
     const caller = idle ?? this.#start();
-    this.#owned.set(owner, caller);
+    this.#callerByOwner.set(owner, caller);
     return caller;
   }
 
@@ -249,10 +267,10 @@ export class ClientPool {
   }
 
   #wakeAt(ns: number): void {
-    if (this.#wakes.has(ns)) return;
-    this.#wakes.add(ns);
+    if (this.#scheduledWakesNs.has(ns)) return;
+    this.#scheduledWakesNs.add(ns);
     const fire = (): void => {
-      this.#wakes.delete(ns);
+      this.#scheduledWakesNs.delete(ns);
       for (const caller of this.#callers.values()) caller.advance();
     };
     this.#parts.timeline.push(ns, { fire });

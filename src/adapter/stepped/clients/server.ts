@@ -1,16 +1,17 @@
-/** Presents a simulated node of either driver to the program's own clients. */
+/** Presents a node of the step loop or the precise simulator to the program's own clients. */
 
 import type { ClientPort } from '../../../builtin/sim/clients.ts';
 import type { SteppedReplica } from '../replica.ts';
 import type { Server } from './connection.ts';
 
+/** What a scheduler knows about one of its nodes. `port.cut` is the fault on its clients' route. */
 export interface ServerParts {
-  /** Undefined while the node is down. */
+  /** Returns the node's replica, or undefined while the node is down. */
   replica(): SteppedReplica | undefined;
   isPaused(): boolean;
   readonly port: ClientPort;
   isPartitioned(): boolean;
-  /** On its clock. */
+  /** Returns the time on the node's clock. */
   nowMs(): number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Writes what a program's own clients do into the event log, where each event names its request.
- * The protocol rules get none of it.
+ * Writes the activity of the clients that a program implements itself to the event log. Each event
+ * names its request, so that a report can follow one request through its retries. The protocol
+ * rules see none of these events.
  */
 
 import { shorten } from '#reports/kit/text';
@@ -8,15 +9,18 @@ import type { RecordEvent } from '../../../sim/runtime/kernel/event-logger.ts';
 import type { Effect, Request } from '../contract.ts';
 import type { Payload } from '../payload.ts';
 
-/** A message between a client and a node. Each has a body of its own. */
-export interface Letter {
+/**
+ * A message between a client and a node. Each message has its own `body` object, which identifies
+ * it.
+ */
+export interface ClientPacket {
   readonly client: string;
   readonly node: string;
   readonly isReply: boolean;
   readonly body: Payload;
 }
 
-/** `late`: after its connection has broken. `duplicate`: it has arrived before. */
+/** A message is `late` if its connection has broken, and a `duplicate` if it has arrived before. */
 export type Arrival = 'ordinary' | 'late' | 'duplicate';
 
 export type ClientEvent =
@@ -25,22 +29,25 @@ export type ClientEvent =
   | { readonly kind: 'requested'; readonly client: string; readonly request: Request }
   | { readonly kind: 'returned'; readonly client: string; readonly text: string }
   | { readonly kind: 'disconnected'; readonly client: string; readonly node: string }
-  | ({ readonly kind: 'sent' } & Letter)
-  | ({ readonly kind: 'arrived'; readonly arrival: Arrival } & Letter);
+  | ({ readonly kind: 'sent' } & ClientPacket)
+  | ({ readonly kind: 'arrived'; readonly arrival: Arrival } & ClientPacket);
 
 const loggedCharacters = 2000;
 
-/** Whether the text has the word, and not only as a part of a longer key or number. */
+/** Returns whether the text contains the word, other than as part of a longer key or number. */
 const hasWord = (text: string, word: string): boolean =>
   new RegExp(`(?<![\\w.])${RegExp.escape(word)}(?![\\w.])`).test(text);
 
 export class ClientTrail {
   readonly #record: RecordEvent;
-  /** By client: its latest request. */
-  readonly #latest = new Map<string, Request>();
-  /** By client and node: the request of the last message that the node has received. */
-  readonly #heard = new Map<string, number | undefined>();
-  readonly #updates = new Map<string, Request[]>();
+  /** The latest request of each client. */
+  readonly #latestRequest = new Map<string, Request>();
+  /**
+   * For each client and node, the request ID of the last message that the node received from that
+   * client.
+   */
+  readonly #lastReceivedRequest = new Map<string, number | undefined>();
+  readonly #updatesByKey = new Map<string, Request[]>();
   readonly #sent = new WeakMap<Payload, { request: number | undefined; arrive: () => void }>();
 
   constructor(record: RecordEvent) {
@@ -49,7 +56,7 @@ export class ClientTrail {
 
   note(event: ClientEvent): void {
     const { client } = event;
-    const request = this.#latest.get(client)?.id;
+    const request = this.#latestRequest.get(client)?.id;
     switch (event.kind) {
       case 'started':
         return;
@@ -70,14 +77,17 @@ export class ClientTrail {
     }
   }
 
-  /** Without `request`, an entry belongs to the only update whose key and value it contains. */
+  /**
+   * Logs that a node has applied a client's request. If the effect names no `request`, the entry is
+   * attributed to the one update whose key and value it contains, if there is exactly one.
+   */
   applied({ node, index, value, request }: Extract<Effect, { type: 'apply' }>): void {
     const [only, other] = typeof request === 'number' ? [{ id: request }] : this.#updatesIn(value);
     if (only && !other) this.#write(node, 'applied', `${index}`, undefined, only.id);
   }
 
   #updatesIn(entry: string): Request[] {
-    return [...this.#updates]
+    return [...this.#updatesByKey]
       .flatMap(([key, updates]) => (entry.includes(key) && hasWord(entry, key) ? updates : []))
       .filter(({ value }) => hasWord(entry, String(value)));
   }
@@ -85,25 +95,25 @@ export class ClientTrail {
   #requested(client: string, request: Request): void {
     const { id, f } = request;
     const { key = '', from, value } = request as Partial<Record<string, string>>;
-    this.#latest.set(client, request);
-    if (value) this.#updates.set(key, [...(this.#updates.get(key) ?? []), request]);
+    this.#latestRequest.set(client, request);
+    if (value) this.#updatesByKey.set(key, [...(this.#updatesByKey.get(key) ?? []), request]);
     const words = [f, key, from, value].filter((word) => word !== undefined);
     const text = JSON.stringify(words.map((word) => shorten(word, 60)));
     this.#write(client, 'request', text, undefined, id);
   }
 
-  #send({ client, node, isReply, body }: Letter, latest: number | undefined): void {
-    const request = isReply ? this.#heard.get(`${client} ${node}`) : latest;
+  #send({ client, node, isReply, body }: ClientPacket, latest: number | undefined): void {
+    const request = isReply ? this.#lastReceivedRequest.get(`${client} ${node}`) : latest;
     const [from, to] = isReply ? [node, client] : [client, node];
     const text = shorten(body.text, loggedCharacters);
     const arrive = this.#record(from, 'call', text, { to, request });
     this.#sent.set(body, { request, arrive });
   }
 
-  #arrive({ client, node, isReply, body }: Letter, arrival: Arrival): void {
+  #arrive({ client, node, isReply, body }: ClientPacket, arrival: Arrival): void {
     const { request, arrive } = this.#sent.get(body) ?? {};
     const [from, to] = isReply ? [node, client] : [client, node];
-    if (!isReply) this.#heard.set(`${client} ${node}`, request);
+    if (!isReply) this.#lastReceivedRequest.set(`${client} ${node}`, request);
     if (arrival !== 'duplicate') arrive?.();
     const text = shorten(body.text, loggedCharacters);
     if (arrival !== 'ordinary')

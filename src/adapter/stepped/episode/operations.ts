@@ -1,55 +1,66 @@
-/** Follows the operator's requests in an episode. One counts only once the nodes confirm it. */
+/**
+ * Follows the leadership transfers and membership changes that an episode requests, to record them
+ * as faults. A request counts as having taken effect (`installed`) only once the nodes confirm its
+ * result. Its `subject` is the node that is to lead, join or leave.
+ */
 
 import type { FaultSpec } from '#nemesis/schedule/schedule';
 import { isMajority } from '#packages/core/quorum';
-import type { Message, WorldNode } from '../explorer/node.ts';
-import type { OperatorAction } from '../explorer/witness.ts';
-import type { World } from '../explorer/world.ts';
+import type { EpisodeNode, Message } from '../explorer/node.ts';
+import type { OperatorAction } from '../explorer/observer.ts';
+import type { EpisodeState } from '../explorer/state.ts';
 import type { Begun, Ended, Logged } from './fault-log.ts';
 
 interface Operation extends Begun {
   readonly action: OperatorAction;
+  /** The voters when the request was sent. */
   readonly before: readonly string[];
-  /** How many messages the node had sent to the subject by then. */
+  /** How many messages the requested node had sent to the subject when it got the request. */
   readonly sent: number;
   spec: FaultSpec;
-  /** Of a transfer: whether its target began its last election because of it. */
-  isCause?: boolean;
+  /** For a transfer, whether it caused its target's last election. */
+  causedElection?: boolean;
   ended?: Ended;
 }
 
 const changes = { 'add-member': 'add', 'remove-member': 'remove', 'demote-member': 'demote' };
 
-/** A later election of the target is a coincidence. In election timeouts. */
-const transferPatience = 1;
+/**
+ * The time within which a transfer's target must be elected, in election timeouts. A later election
+ * is a coincidence.
+ */
+const transferDeadlineTimeouts = 1;
 
-/** A timer that counts ticks may expire somewhat before an election timeout. */
-const timerShare = 0.8;
+/**
+ * No election timer expires before this share of the election timeout has passed. It is below 1
+ * because a timer that counts ticks may expire early.
+ */
+const earliestExpiryShare = 0.8;
 
-/** The arrivals of the last two messages from a leader at its follower, on the follower's clock. */
+/** When the last two messages from a leader arrived at its follower, on the follower's clock. */
 interface Contact {
   readonly from: string;
   readonly earlierMs: number;
   readonly lastMs: number;
-  /** The last one's place on its link. */
+  /** The index of the last message on its link. */
   readonly sequence: number;
 }
 
 export class Operations {
-  /** The voters that a majority of them reported last. */
+  /** The latest set of voters that a majority of those voters has reported. */
   members: readonly string[];
-  readonly #world: World;
+  readonly #state: EpisodeState;
   readonly #all: Operation[] = [];
-  readonly #contacts = new Map<WorldNode, Contact>();
+  readonly #contacts = new Map<EpisodeNode, Contact>();
 
-  constructor(world: World) {
-    this.#world = world;
-    this.members = world.setup.nodes;
+  constructor(state: EpisodeState) {
+    this.#state = state;
+    this.members = state.setup.nodes;
   }
 
   requested(action: OperatorAction, leader: string | undefined): void {
     const { f, node, subject } = action;
-    const { links, nodes, membership } = this.#world;
+    const { links, nodes, membership } = this.#state;
     const { leaving } = membership;
     const [from, to] = [node, subject].map((name) => nodes.find((one) => one.name === name));
     const isReturn = f === 'add-member' && [...leaving.keys()].some(({ name }) => name === subject);
@@ -63,7 +74,7 @@ export class Operations {
       spec,
       resolved,
       leader,
-      beginNs: this.#world.nowNs,
+      beginNs: this.#state.nowNs,
       before: this.members,
       sent: from && to ? links.of(from, to).messages.length : 0,
     });
@@ -72,7 +83,7 @@ export class Operations {
   refused(action: OperatorAction): void {
     const operation = this.#all.find((one) => one.action === action && !one.ended);
     const outcome = { kind: 'skipped', reason: `${action.node} refused the request` } as const;
-    if (operation) operation.ended = { outcome, endNs: this.#world.nowNs };
+    if (operation) operation.ended = { outcome, endNs: this.#state.nowNs };
   }
 
   delivered({ from, to, sequence }: Message): void {
@@ -83,30 +94,35 @@ export class Operations {
     this.#contacts.set(to, { from: from.name, earlierMs, lastMs: this.#clockOf(to), sequence });
   }
 
-  campaigned(node: WorldNode): void {
+  campaigned(node: EpisodeNode): void {
     for (const one of this.#openTransfers) {
-      if (one.action.subject === node.name) one.isCause = this.#isPrompted(node, one);
+      if (one.action.subject === node.name)
+        one.causedElection = this.#isCausedByTransfer(node, one);
     }
   }
 
-  elected(node: WorldNode): void {
-    const { nowNs, setup } = this.#world;
+  elected(node: EpisodeNode): void {
+    const { nowNs, setup } = this.#state;
     const to = node.name;
     for (const one of this.#openTransfers) {
-      const isPrompt = nowNs - one.beginNs <= transferPatience * setup.electionTimeoutMs * 1e6;
+      const isInTime =
+        nowNs - one.beginNs <= transferDeadlineTimeouts * setup.electionTimeoutMs * 1e6;
       const hasMoved = one.leader !== undefined && one.leader !== to;
-      // A node need not report its candidacy.
-      const isCause = one.isCause ?? this.#isPrompted(node, one);
-      if (one.action.subject === to && isPrompt && hasMoved && isCause)
+      // `causedElection` is still unset if the node did not report its candidacy.
+      const causedElection = one.causedElection ?? this.#isCausedByTransfer(node, one);
+      if (one.action.subject === to && isInTime && hasMoved && causedElection)
         this.#confirm(one, 'transfers', { from: one.leader, to });
       else one.ended = this.#unconfirmed(one);
     }
   }
 
-  /** Returns whether `members` have changed. */
-  reported({ members: view = [] }: WorldNode): boolean {
+  /**
+   * Notes a node's report of its members, and confirms the changes that a majority now reports.
+   * Returns whether `members` has changed.
+   */
+  reported({ members: view = [] }: EpisodeNode): boolean {
     const text = view.toSorted().join();
-    const agreeing = this.#world.nodes.filter(
+    const agreeing = this.#state.nodes.filter(
       ({ name, members }) => view.includes(name) && members?.toSorted().join() === text,
     );
     const before = this.members;
@@ -123,7 +139,7 @@ export class Operations {
     return true;
   }
 
-  decommissioned({ name }: WorldNode): void {
+  decommissioned({ name }: EpisodeNode): void {
     const removal = this.#all.findLast(
       ({ action, ended }) =>
         action.f === 'remove-member' &&
@@ -133,7 +149,7 @@ export class Operations {
     if (removal) removal.spec = { ...removal.spec, decommission: true };
   }
 
-  /** Call it at the end of the episode. */
+  /** Returns the records of all requests. Call it at the end of the episode. */
   all(): Logged[] {
     return this.#all.map((one) => ({ ...one, ...(one.ended ?? this.#unconfirmed(one)) }));
   }
@@ -142,24 +158,26 @@ export class Operations {
     return this.#all.filter(({ action, ended }) => action.f === 'transfer' && !ended);
   }
 
-  #clockOf({ skewMs }: WorldNode): number {
-    return this.#world.nowNs / 1e6 + skewMs;
+  #clockOf({ skewMs }: EpisodeNode): number {
+    return this.#state.nowNs / 1e6 + skewMs;
   }
 
   /**
-   * Whether the leader has sent the node something since the request, and the node's election timer
-   * cannot have expired. A tick precedes the message of its step, so the earlier message counts.
+   * Returns whether the transfer prompted the node's election: the leader has sent the node a
+   * message since the request, and the node's election timer cannot have expired. The timer is
+   * measured from the second to last message, because the ticks of a step precede its message.
    */
-  #isPrompted(node: WorldNode, { action, sent }: Operation): boolean {
+  #isCausedByTransfer(node: EpisodeNode, { action, sent }: Operation): boolean {
     const contact = this.#contacts.get(node);
     if (contact?.from !== action.node || contact.sequence < sent) return false;
     return (
-      this.#clockOf(node) - contact.earlierMs < timerShare * this.#world.setup.electionTimeoutMs
+      this.#clockOf(node) - contact.earlierMs <
+      earliestExpiryShare * this.#state.setup.electionTimeoutMs
     );
   }
 
   #confirm(operation: Operation, what: string, detail: unknown): void {
-    const { nowNs } = this.#world;
+    const { nowNs } = this.#state;
     operation.ended = {
       outcome: { kind: 'installed' },
       startNs: nowNs,
@@ -171,7 +189,7 @@ export class Operations {
   }
 
   #unconfirmed({ action: { f, node, subject } }: Operation): Ended {
-    const { nowNs } = this.#world;
+    const { nowNs } = this.#state;
     const reason = `${node} got the request \`${f}\` for ${subject}, which the cluster did not confirm`;
     return { outcome: { kind: 'aborted', reason }, startNs: nowNs, endNs: nowNs };
   }

@@ -1,6 +1,8 @@
 /**
- * Runs an episode as the main phase of a test. Its steps go through the round trips of the step
- * loop, so it has that loop's hosts of a program, its check of the contract and its traces.
+ * Runs an episode, which is a stored list of actions or the choices of a random adversary, as the
+ * main phase of a full test. It exchanges inputs and effects with the program through the
+ * `RoundTrips` of the step loop, the scheduler that runs the final phase. So both phases use the
+ * same processes, and check the node contract in the same way.
  */
 
 import { scriptOf } from '#packages/core/generator/script';
@@ -14,15 +16,15 @@ import type { Effect, Input } from '../contract.ts';
 import type { Exchange } from '../exchange.ts';
 import { Adversary } from '../explorer/adversary.ts';
 import { EpisodeRun } from '../explorer/episode.ts';
-import { WorldClient, type WorldNode } from '../explorer/node.ts';
-import { Observing } from '../explorer/observing.ts';
+import { EpisodeClient, type EpisodeNode } from '../explorer/node.ts';
+import { NodeReporter } from '../explorer/node-reporter.ts';
+import type { Observer } from '../explorer/observer.ts';
 import { absentIn } from '../explorer/outage.ts';
 import { replayOf } from '../explorer/policy.ts';
-import { drawProfile } from '../explorer/profile.ts';
+import { drawProfile, profileOf } from '../explorer/profile.ts';
 import { setupOf } from '../explorer/setup-of.ts';
-import type { Witness } from '../explorer/witness.ts';
+import { EpisodeState } from '../explorer/state.ts';
 import { workloadIn } from '../explorer/workloads.ts';
-import { World } from '../explorer/world.ts';
 import type { RoundTrips } from '../loop/round-trips.ts';
 import type { NodeObserver } from '../observer.ts';
 import type { SteppedSystem } from '../system.ts';
@@ -39,15 +41,18 @@ export interface PlayParts {
 /** The records of an episode, and the state in which it has left the nodes. */
 export interface Played {
   readonly records: Omit<PlayedEpisode, 'heal'>;
-  readonly world: World;
-  readonly reports: Observing['reports'];
+  readonly state: EpisodeState;
+  readonly reports: NodeReporter['reports'];
   readonly recording: Recording;
 }
 
-/** Connects the nodes of a world to their processes. */
-class Processes implements Witness {
+/** Connects the nodes of an episode to their processes. */
+class Processes implements Observer {
   readonly #roundTrips: RoundTrips;
-  /** In the order of the nodes, whether or not they share a process. */
+  /**
+   * The received effects by node index, so that their order is the same whether or not the nodes
+   * share a process.
+   */
   readonly #effects: Effect[][] = [];
   readonly #exchanges = new Map<string, Exchange>();
   readonly #nodes: number;
@@ -58,25 +63,31 @@ class Processes implements Witness {
     this.#roundTrips = roundTrips;
   }
 
-  started({ name, index, options }: Pick<WorldNode, 'name' | 'index'> & Partial<WorldNode>): void {
+  started({
+    name,
+    index,
+    options,
+  }: Pick<EpisodeNode, 'name' | 'index'> & Partial<EpisodeNode>): void {
     const [exchange, effects] = [this.#roundTrips.attach(name, options), [] as Effect[]];
     exchange.attach(name, { receive: (effect) => effects.push(effect), wake: () => undefined });
     this.#exchanges.set(name, exchange);
     this.#effects[index] = effects;
   }
 
-  crashed({ name }: WorldNode): void {
+  crashed({ name }: EpisodeNode): void {
     this.#roundTrips.detach(name);
   }
 
-  /** The effects of clients follow those of all nodes. */
+  /**
+   * Attaches or detaches one of the program's own clients. Its effects follow those of all nodes.
+   */
   client({ kind, client: name }: ClientEvent): void {
     if (kind === 'started') this.started({ name, index: this.#nodes + this.#clients++ });
     else if (kind === 'crashed') this.#roundTrips.detach(name);
   }
 
-  effect(node: WorldNode, effect: Effect): void {
-    if (node instanceof WorldClient && (effect.type === 'log' || effect.type === 'panic'))
+  effect(node: EpisodeNode, effect: Effect): void {
+    if (node instanceof EpisodeClient && (effect.type === 'log' || effect.type === 'panic'))
       this.#roundTrips.output.log(effect);
   }
 
@@ -88,38 +99,42 @@ class Processes implements Witness {
   }
 }
 
-/** Rejects with GlueFailure or Untestable if the program does not follow the wire format. */
+/**
+ * Runs and records the episode. Rejects with GlueFailure or Untestable if the program does not
+ * follow the wire format.
+ */
 export async function playEpisode(parts: PlayParts, episode: Episode): Promise<Played> {
   const { stepped, context, roundTrips, observer, recorder } = parts;
-  const { seed, profile = seed, actions } = episode;
+  const { seed, actions } = episode;
   const setup = setupOf(stepped, context);
+  const profile = drawProfile(setup, episode.profile ?? seed);
   const processes = new Processes(roundTrips, setup.nodes.length + setup.spares.length);
-  const observing = new Observing(observer, recorder);
-  const witnesses: Witness[] = [
+  const reporter = new NodeReporter(observer, recorder);
+  const observers: Observer[] = [
     { timed: (ns) => context.timeline.jumpTo(ns) },
     processes,
-    observing,
+    reporter,
   ];
-  const world = new World(setup, seed, workloadIn(setup), witnesses);
-  const recording = new Recording(world, observer, context.hash);
-  witnesses.push(recording);
+  const state = new EpisodeState(setup, seed, workloadIn(setup), observers);
+  const recording = new Recording(state, observer, context.hash);
+  observers.push(recording);
   const policy = actions
     ? replayOf(actions)
-    : new Adversary(world, drawProfile(setup, profile), seed, 1000 * context.spec.time);
-  const run = new EpisodeRun(world, policy, () => world.hasPanicked || context.isStopped());
+    : new Adversary(state, profileOf(setup, profile), seed, 1000 * context.spec.time);
+  const run = new EpisodeRun(state, policy, () => state.hasPanicked || context.isStopped());
   for (let inputs = run.nextInputs(); inputs; inputs = run.nextInputs())
     run.take(await processes.step(inputs));
-  const absent = episode.absent ?? absentIn(world, seed);
+  const absent = episode.absent ?? absentIn(state, seed);
   const { history, faults } = recording.finish();
-  const { search: _, ...played } = { ...episode, profile, actions: world.trace, absent };
+  const { search: _, ...played } = { ...episode, profile, actions: state.trace, absent };
   const spec = {
     ...context.spec,
-    time: Math.max(world.nowNs, 1e6) / 1e9,
+    time: Math.max(state.nowNs, 1e6) / 1e9,
     schedule: faults.map(({ entry }) => entry),
     operations: scriptOf(history as History, setup.clients),
     episode: played,
   };
-  const { clients, inputs } = world;
+  const { clients, inputs } = state;
   const records = { spec, history, faults, absent, processes: clients.processes, inputs };
-  return { records, world, reports: observing.reports, recording };
+  return { records, state, reports: reporter.reports, recording };
 }

@@ -1,4 +1,8 @@
-/** Records an episode that runs as a test: its history, its faults, its events and its hash. */
+/**
+ * Records an episode, which is an execution given as a list of actions, when it runs as a full
+ * test: the clients' history, the faults, the events for reports, and the hash by which a replay is
+ * recognized as identical. It only observes, and never changes the execution.
+ */
 
 import { crc32 } from 'node:zlib';
 import { describeDiscarded } from '#nemesis/world/discarded';
@@ -12,9 +16,9 @@ import type { ClientEvent } from '../clients/trail.ts';
 import type { Effect } from '../contract.ts';
 import type { ClientOperation } from '../explorer/clients.ts';
 import type { Fault } from '../explorer/faults.ts';
-import { type Message, WorldClient, type WorldNode } from '../explorer/node.ts';
-import type { OperatorAction, Witness } from '../explorer/witness.ts';
-import type { World } from '../explorer/world.ts';
+import { EpisodeClient, type EpisodeNode, type Message } from '../explorer/node.ts';
+import type { Observer, OperatorAction } from '../explorer/observer.ts';
+import type { EpisodeState } from '../explorer/state.ts';
 import type { NodeObserver } from '../observer.ts';
 import { summaryOf } from '../panic.ts';
 import { textOf } from '../payload.ts';
@@ -24,43 +28,46 @@ import { Operations } from './operations.ts';
 
 type Entry = PlayedEpisode['history'][number];
 
-export class Recording implements Witness {
+export class Recording implements Observer {
   readonly operations: Operations;
-  /** Of the node that has crashed by itself, if any. */
+  /** The first crash of a node that no fault caused, if there was one. */
   end: NodeEnd | undefined;
-  readonly #world: World;
+  readonly #state: EpisodeState;
   readonly #observer: NodeObserver;
   readonly #hash: LoopContext['hash'];
   readonly #history: Entry[] = [
     { time: 0, type: 'info', process: 'nemesis', f: 'phase', value: 'main' },
   ];
-  /** By fault in effect: ends its record. */
-  readonly #healers = new Map<Fault, () => void>();
+  /** For each fault that is in effect, the function that completes its record. */
+  readonly #recordOnHeal = new Map<Fault, () => void>();
   readonly #faults: Logged[] = [];
-  /** By request of a program's own client: its place in the history, which lacks its node. */
+  /**
+   * The position in the history of each invocation by a program's own client, by request ID. The
+   * node is filled in at the completion, when it is known.
+   */
   readonly #invocations = new Map<number, number>();
-  readonly #writes = new Map<WorldNode, number>();
+  readonly #writes = new Map<EpisodeNode, number>();
 
-  constructor(world: World, observer: NodeObserver, hash: LoopContext['hash']) {
-    this.#world = world;
+  constructor(state: EpisodeState, observer: NodeObserver, hash: LoopContext['hash']) {
+    this.#state = state;
     this.#observer = observer;
     this.#hash = hash;
-    this.operations = new Operations(world);
+    this.operations = new Operations(state);
   }
 
-  started(node: WorldNode): void {
-    const counts = { incarnation: node.starts, records: node.durable.length };
+  started(node: EpisodeNode): void {
+    const counts = { incarnation: node.starts, records: node.disk.durable.length };
     this.#observer.witness({ kind: 'started', ...this.#stamp(node), ...counts });
   }
 
-  crashed(node: WorldNode, unsynced: Unsynced): void {
-    const changes = node.unsynced.length;
+  crashed(node: EpisodeNode, unsynced: Unsynced): void {
+    const changes = node.disk.unsynced.length;
     const files = changes === 0 ? [] : [{ path: 'wal', changes, bytes: unsyncedBytesOf(node) }];
     const loss = unsynced !== 'kept' && { discarded: describeDiscarded(files, [], unsynced) };
     this.#observer.witness({ kind: 'crash', ...this.#stamp(node), unsynced, ...loss });
   }
 
-  synced(node: WorldNode, hasReplaced: boolean): void {
+  synced(node: EpisodeNode, hasReplaced: boolean): void {
     this.#observer.witness({
       kind: 'fsync',
       ...this.#stamp(node),
@@ -69,7 +76,7 @@ export class Recording implements Witness {
     if (hasReplaced) this.#observer.witness({ kind: 'rename', ...this.#stamp(node) });
   }
 
-  effect(node: WorldNode, effect: Effect): void {
+  effect(node: EpisodeNode, effect: Effect): void {
     if (effect.type === 'write') {
       const batch = (this.#writes.get(node) ?? 0) + 1;
       this.#writes.set(node, batch);
@@ -88,7 +95,7 @@ export class Recording implements Witness {
   }
 
   sent({ from, to, body }: Message): void {
-    this.#hash.number(this.#world.nowNs + from.index);
+    this.#hash.number(this.#state.nowNs + from.index);
     this.#hash.number(crc32(textOf(body), mixName(0, to.name)));
   }
 
@@ -100,14 +107,14 @@ export class Recording implements Witness {
 
   client(event: ClientEvent): void {
     if (event.kind === 'sent')
-      this.#hash.number(crc32(textOf(event.body), this.#world.nowNs >>> 0));
+      this.#hash.number(crc32(textOf(event.body), this.#state.nowNs >>> 0));
     this.#observer.trail?.note(event);
   }
 
   invoked({ id, process, node, op }: ClientOperation): void {
-    if (node instanceof WorldClient) this.#invocations.set(id, this.#history.length);
+    if (node instanceof EpisodeClient) this.#invocations.set(id, this.#history.length);
     this.#history.push({
-      time: this.#world.nowNs,
+      time: this.#state.nowNs,
       type: 'invoke',
       process,
       ...op,
@@ -115,13 +122,13 @@ export class Recording implements Witness {
     });
   }
 
-  completed(operation: ClientOperation, completion: Completion, server?: WorldNode): void {
+  completed(operation: ClientOperation, completion: Completion, server?: EpisodeNode): void {
     const { id, process, op } = operation;
     const at = this.#invocations.get(id);
-    const { name: node } = at === undefined ? operation.node : (server ?? this.#someServer);
+    const { name: node } = at === undefined ? operation.node : (server ?? this.#fallbackServer);
     if (at !== undefined) this.#history[at] = { ...(this.#history[at] as Entry), node };
     this.#hash.json(completion);
-    this.#history.push({ time: this.#world.nowNs, process, ...op, ...completion, node });
+    this.#history.push({ time: this.#state.nowNs, process, ...op, ...completion, node });
   }
 
   requested(action: OperatorAction): void {
@@ -132,12 +139,12 @@ export class Recording implements Witness {
     this.operations.refused(action);
   }
 
-  decommissioned(node: WorldNode): void {
+  decommissioned(node: EpisodeNode): void {
     this.operations.decommissioned(node);
   }
 
-  replaced({ name }: WorldNode): void {
-    const { nowNs } = this.#world;
+  replaced({ name }: EpisodeNode): void {
+    const { nowNs } = this.#state;
     this.#faults.push({
       spec: { kind: 'membership', change: 'erase' },
       resolved: [name],
@@ -151,30 +158,30 @@ export class Recording implements Witness {
 
   injected(fault: Fault): void {
     const { spec, nodes } = fault;
-    const writes = (of: readonly WorldNode[]): number =>
+    const writes = (of: readonly EpisodeNode[]): number =>
       of.reduce((sum, node) => sum + (this.#writes.get(node) ?? 0), 0);
-    const observe = watchFault(fault, this.#world, writes);
+    const observe = watchFault(fault, this.#state, writes);
     const resolved = nodes.map(({ name }) => name);
-    const begun = { spec, resolved, leader: this.#leader, beginNs: this.#world.nowNs };
+    const begun = { spec, resolved, leader: this.#leader, beginNs: this.#state.nowNs };
     const outcome = { kind: 'installed' } as const;
-    this.#healers.set(fault, () =>
-      this.#faults.push({ ...begun, ...observe(), outcome, endNs: this.#world.nowNs }),
+    this.#recordOnHeal.set(fault, () =>
+      this.#faults.push({ ...begun, ...observe(), outcome, endNs: this.#state.nowNs }),
     );
     for (const node of spec.kind === 'pause' ? nodes : [])
       this.#observer.witness({ kind: 'paused', ...this.#stamp(node) });
   }
 
   healed(fault: Fault): void {
-    this.#healers.get(fault)?.();
-    this.#healers.delete(fault);
+    this.#recordOnHeal.get(fault)?.();
+    this.#recordOnHeal.delete(fault);
     for (const node of fault.spec.kind === 'pause' ? fault.nodes : [])
       if (node.isPaused) this.#observer.witness({ kind: 'resumed', ...this.#stamp(node) });
   }
 
   /** Ends the faults and the operations that are still open, and returns the records. */
   finish(): Pick<PlayedEpisode, 'history' | 'faults'> {
-    this.#world.clients.abandon(() => true);
-    for (const fault of this.#healers.keys()) this.healed(fault);
+    this.#state.clients.abandon(() => true);
+    for (const fault of this.#recordOnHeal.keys()) this.healed(fault);
     const all = [...this.#faults, ...this.operations.all()].sort((a, b) => a.beginNs - b.beginNs);
     const faults = all.map(recordOf);
     const events = all.flatMap((fault, index) => eventsOf(fault, recordOf(fault, index)));
@@ -184,21 +191,24 @@ export class Recording implements Witness {
     return { faults, history: [...this.#history, ...entries].sort((a, b) => a.time - b.time) };
   }
 
-  /** For an operation whose client has heard from no node. */
-  get #someServer(): WorldNode {
-    return this.#world.latestLeader ?? (this.#world.nodes[0] as WorldNode);
+  /**
+   * The node that the history names for an operation whose client received no message from any
+   * node.
+   */
+  get #fallbackServer(): EpisodeNode {
+    return this.#state.latestLeader ?? (this.#state.nodes[0] as EpisodeNode);
   }
 
   get #leader(): string | undefined {
-    const leaders = this.#world.nodes.filter(({ role }) => role === 'leader');
+    const leaders = this.#state.nodes.filter(({ role }) => role === 'leader');
     return leaders.sort((a, b) => b.term - a.term)[0]?.name;
   }
 
   #remark(f: string, value: unknown): void {
-    this.#history.push({ time: this.#world.nowNs, type: 'info', process: 'nemesis', f, value });
+    this.#history.push({ time: this.#state.nowNs, type: 'info', process: 'nemesis', f, value });
   }
 
-  #stamp({ name }: WorldNode): { readonly timeNs: number; readonly node: string } {
-    return { timeNs: this.#world.nowNs, node: name };
+  #stamp({ name }: EpisodeNode): { readonly timeNs: number; readonly node: string } {
+    return { timeNs: this.#state.nowNs, node: name };
   }
 }

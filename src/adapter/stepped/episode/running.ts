@@ -1,19 +1,21 @@
-/** Describes a node that an episode has left running, for the driver of the final phase. */
+/**
+ * Describes a node that an episode has left running, so that the step loop can continue it in the
+ * final phase.
+ */
 
-import { commonStartMs } from '../clock.ts';
 import type { Effect } from '../contract.ts';
-import { isMessage, type Message, type WorldNode } from '../explorer/node.ts';
+import { type EpisodeNode, isMessage, type Message } from '../explorer/node.ts';
 import type { Running } from '../replica.ts';
 
-/** The messages that have reached the node, and that it has not handled yet. */
-export const queuedMessagesOf = ({ queued }: WorldNode): Message[] => queued.filter(isMessage);
+/** Returns the messages that have reached the node, but that it has not handled yet. */
+export const queuedMessagesOf = ({ queued }: EpisodeNode): Message[] => queued.filter(isMessage);
 
-export function runningOf(node: WorldNode): Running {
-  const { name, role, term, members, timerMs, owedSyncs, unsynced, held = [] } = node;
+/** Returns the node's role, timers and unfinished effects, including its messages to itself. */
+export function runningOf(node: EpisodeNode): Running {
+  const { name, role, term, members, deadlines, unreportedSyncs, disk, held = [] } = node;
   const toItself = queuedMessagesOf(node)
     .filter(({ from }) => from === node)
     .map(({ body }): Effect => ({ type: 'send', node: name, to: name, body }));
-  const effects = [...toItself, ...unsynced, ...held];
-  const nextTickMs = commonStartMs + node.nextTickMs;
-  return { role, term, members, nextTickMs, timerMs, effects, owedSyncs };
+  const effects = [...toItself, ...disk.unsynced, ...held];
+  return { role, term, members, deadlines, effects, unreportedSyncs };
 }

@@ -1,6 +1,10 @@
 /**
- * The links between a program's own clients and its nodes in an episode. Except for datagrams, each
- * pair has a connection, which keeps the order and loses messages only when it breaks.
+ * The links between a program's own clients and its nodes in an episode. Unless the network carries
+ * datagrams, each pair of a client and a node has a connection, which delivers messages in order
+ * and loses them only when it breaks.
+ *
+ * The `stream` and `rpc` networks have connections. An action names its message as in `links.ts`:
+ * by its cause (`by`, `nth`), and a hash of its type (`shape`).
  */
 
 import type { Action } from '../../../system-kind/episode.ts';
@@ -8,16 +12,18 @@ import type { ClientNetwork } from '../../../system-kind/step-loop.ts';
 import type { Arrival } from '../clients/trail.ts';
 import type { Payload } from '../payload.ts';
 import { Links } from './links.ts';
-import type { Message, WorldClient, WorldNode } from './node.ts';
+import type { EpisodeClient, EpisodeNode, Message } from './node.ts';
 
 export interface Connection {
-  readonly client: WorldClient;
-  readonly node: WorldNode;
-  /** Whether it has carried a message since it last broke. */
+  readonly client: EpisodeClient;
+  readonly node: EpisodeNode;
+  /** Whether the connection has carried a message since it last broke. */
   isOpen: boolean;
-  /** The node has crashed, and the client has yet to notice. */
+  /**
+   * Whether the node has crashed while the connection was open, and the client has not been told.
+   */
   isReset: boolean;
-  /** The requests of broken connections that may still arrive. */
+  /** The requests that were in flight when the connection broke, and that may still arrive. */
   late: Message[];
 }
 
@@ -27,11 +33,11 @@ export class ClientLinks {
   readonly #links: Links;
   readonly #nodes: number;
 
-  /** The indices of the clients follow those of the nodes. */
+  /** The `index` values of the clients must follow those of the nodes. */
   constructor(
     network: ClientNetwork,
-    nodes: readonly WorldNode[],
-    clients: readonly WorldClient[],
+    nodes: readonly EpisodeNode[],
+    clients: readonly EpisodeClient[],
   ) {
     const kind = network === 'datagram' ? network : 'reliable';
     this.#network = network;
@@ -42,37 +48,42 @@ export class ClientLinks {
     );
   }
 
-  /** The two may come in either order. */
-  between(a: WorldNode, b: WorldNode): Connection {
+  /** Returns the connection between a client and a node, which may be given in either order. */
+  between(a: EpisodeNode, b: EpisodeNode): Connection {
     const [node, client] = [Math.min(a.index, b.index), Math.max(a.index, b.index)];
     return this.connections[(client - this.#nodes) * this.#nodes + node] as Connection;
   }
 
-  send(from: WorldNode, to: WorldNode, body: Payload, by: number): Message {
+  send(from: EpisodeNode, to: EpisodeNode, body: Payload, by: number): Message {
     this.between(from, to).isOpen = this.#network !== 'datagram';
     return this.#links.send(from, to, body, by);
   }
 
-  /** How many messages of its connection must arrive before it; negative if its turn is over. */
-  placeOf({ from, to, sequence }: Message): number {
+  /**
+   * Returns how many messages must arrive before this one on its connection. The result is negative
+   * if the message has been delivered or lost.
+   */
+  positionInQueue({ from, to, sequence }: Message): number {
     return this.#network === 'datagram' ? 0 : sequence - this.#links.of(from, to).next;
   }
 
-  /** The messages that the connection has yet to deliver in this direction. */
-  inFlight(from: WorldNode, to: WorldNode): Message[] {
+  /** Returns the messages that the connection has yet to deliver in this direction. */
+  inFlight(from: EpisodeNode, to: EpisodeNode): Message[] {
     const { messages, next } = this.#links.of(from, to);
     return this.#network === 'datagram' ? [] : messages.slice(next);
   }
 
   /** Returns the message that the action delivers, if the network allows that. */
   take(
-    from: WorldNode,
-    to: WorldNode,
+    from: EpisodeNode,
+    to: EpisodeNode,
     action: Extract<Action, { do: 'deliver' }>,
   ): { readonly message: Message; readonly arrival: Arrival } | undefined {
     const connection = this.between(from, to);
-    const alike = connection.late.filter((one) => one.from === from && one.shape === action.shape);
-    const named = alike.find(({ by, nth }) => by === action.by && nth === action.nth);
+    const lateOfShape = connection.late.filter(
+      (one) => one.from === from && one.shape === action.shape,
+    );
+    const named = lateOfShape.find(({ by, nth }) => by === action.by && nth === action.nth);
     const message =
       named || connection.isReset ? undefined : this.#links.take(this.#links.of(from, to), action);
     if (message) return { message, arrival: message.deliveries > 0 ? 'duplicate' : 'ordinary' };
@@ -81,7 +92,10 @@ export class ClientLinks {
     return { message: named, arrival: 'late' };
   }
 
-  /** Of a stream's requests, only the oldest may still arrive, so that their order holds. */
+  /**
+   * Breaks the connection, and drops the messages in flight. On a stream, the oldest request may
+   * still arrive late; later ones may not, so that requests stay in order.
+   */
   disconnect(connection: Connection): void {
     const { client, node, isReset } = connection;
     const [oldest] = this.inFlight(client, node);
@@ -91,7 +105,7 @@ export class ClientLinks {
     [connection.isOpen, connection.isReset] = [false, false];
   }
 
-  crashed(node: WorldNode): void {
+  crashed(node: EpisodeNode): void {
     for (const connection of this.connections) {
       if (connection.node === node) [connection.isReset, connection.late] = [connection.isOpen, []];
     }

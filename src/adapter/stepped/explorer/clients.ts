@@ -1,4 +1,7 @@
-/** The operations of an episode. Each thread has at most one pending, and never resends it. */
+/**
+ * Tracks the client operations of an episode. Each client thread has at most one pending operation,
+ * and never resends it.
+ */
 
 import { clientTimeout, type Outcome } from '#packages/core/client/connection';
 import type { Invocation } from '#packages/core/history/operation';
@@ -8,14 +11,14 @@ import type { Return } from '../clients/contract.ts';
 import { failureOf } from '../clients/outcome.ts';
 import { commandOf, type NodeCall, refusedByNode, resultOf } from '../commands.ts';
 import type { Effect, Request } from '../contract.ts';
-import type { WorldNode } from './node.ts';
-import type { OperatorAction, Witness } from './witness.ts';
+import type { EpisodeNode } from './node.ts';
+import type { Observer, OperatorAction } from './observer.ts';
 
 export interface ClientOperation {
   readonly id: number;
   readonly thread: number;
   readonly process: number;
-  readonly node: WorldNode;
+  readonly node: EpisodeNode;
   readonly op: Invocation & { readonly key: string };
   readonly call: NodeCall;
   readonly sinceMs: number;
@@ -29,73 +32,89 @@ const successOf = ({ call: { f } }: ClientOperation, value: unknown): Outcome =>
 export class Clients {
   /** The ID of the latest request. */
   lastId = 0;
-  /** The updates and the reads that have succeeded. */
+  /** The numbers of updates and of reads that have succeeded. */
   updates = 0;
   reads = 0;
-  /** The highest ID of those updates. */
+  /** The highest request ID among the successful updates. */
   updateId = 0;
-  /** Of the latest of those updates. */
+  /** The key of the latest successful update. */
   updatedKey = '';
-  /** By key, in the order of first use: the value of the last operation that succeeded. */
+  /**
+   * The value of the last successful operation on each key, in the order of the keys' first use.
+   */
   readonly seen = new Map<string, unknown>();
-  /** By thread. A thread continues as a new process after an indeterminate operation. */
+  /**
+   * The history's process number for each thread. A thread continues as a new process after an
+   * indeterminate operation.
+   */
   readonly processes: number[];
   readonly #workload: Workload;
-  readonly #witnesses: readonly Witness[];
-  /** By ID, so the oldest is first. */
+  readonly #observers: readonly Observer[];
+  /** The pending operations by request ID, oldest first. */
   readonly #pending = new Map<number, ClientOperation>();
   readonly #isBusy: boolean[];
-  readonly #ofOperator = new Map<number, OperatorAction>();
+  readonly #operatorRequests = new Map<number, OperatorAction>();
 
-  constructor(count: number, workload: Workload, witnesses: readonly Witness[]) {
+  constructor(count: number, workload: Workload, observers: readonly Observer[]) {
     this.processes = Array.from({ length: count }, (_, thread) => thread);
     this.#isBusy = this.processes.map(() => false);
     this.#workload = workload;
-    this.#witnesses = witnesses;
+    this.#observers = observers;
   }
 
-  isPending(id: number, node: WorldNode): boolean {
+  isPending(id: number, node: EpisodeNode): boolean {
     return this.#pending.get(id)?.node === node;
   }
 
-  waitsFor(node: WorldNode): boolean {
+  waitsFor(node: EpisodeNode): boolean {
     return this.#pending.values().some((one) => one.node === node);
   }
 
   /**
-   * If all threads are busy, the one that has waited longest gives up first. A program's own client
-   * is the `node`, and has a thread of its own.
+   * Begins an operation, and returns its request. If all threads are busy, the one that has waited
+   * longest times out first. For a program's own client, `node` is that client and `ownThread` is
+   * its thread.
    */
-  invoke(node: WorldNode, op: ClientOperation['op'], sinceMs: number, own?: number): Request {
+  invoke(
+    node: EpisodeNode,
+    op: ClientOperation['op'],
+    sinceMs: number,
+    ownThread?: number,
+  ): Request {
     const isFull = this.#pending.size === this.processes.length;
     const oldest = isFull ? this.#pending.values().next().value : undefined;
     if (oldest) this.#complete(oldest, { kind: 'unknown', error: clientTimeout });
     const id = ++this.lastId;
-    const thread = own ?? this.#isBusy.indexOf(false);
+    const thread = ownThread ?? this.#isBusy.indexOf(false);
     const call = this.#workload.call(op) as NodeCall;
     const operation = { id, thread, process: this.processes[thread] ?? 0, node, op, call, sinceMs };
     this.#isBusy[thread] = true;
     this.#pending.set(id, operation);
     if (!this.seen.has(op.key)) this.seen.set(op.key, null);
-    for (const witness of this.#witnesses) witness.invoked?.(operation);
+    for (const observer of this.#observers) observer.invoked?.(operation);
     return { id, client: thread + 1, ...commandOf(call) };
   }
 
-  /** Each request of the operator has a client of its own, because several may be pending. */
+  /**
+   * Returns the request for an action of the operator. Each gets its own client number, because
+   * several may be pending at once.
+   */
   operate(action: OperatorAction): Request {
     const id = ++this.lastId;
-    this.#ofOperator.set(id, action);
-    for (const witness of this.#witnesses) witness.requested?.(action);
-    const client = this.processes.length + this.#ofOperator.size;
+    this.#operatorRequests.set(id, action);
+    for (const observer of this.#observers) observer.requested?.(action);
+    const client = this.processes.length + this.#operatorRequests.size;
     return { id, client, f: action.f, node: action.subject };
   }
 
-  /** Throws Mistake for a response of the wrong type. */
-  receive(node: WorldNode, effect: Extract<Effect, { type: 'respond' | 'refuse' }>): void {
+  /**
+   * Completes an operation with a node's response. Throws Mistake if its value has the wrong type.
+   */
+  receive(node: EpisodeNode, effect: Extract<Effect, { type: 'respond' | 'refuse' }>): void {
     const operation = this.#pending.get(effect.id);
     if (operation === undefined) {
-      const action = effect.type === 'refuse' ? this.#ofOperator.get(effect.id) : undefined;
-      if (action?.node === node.name) for (const one of this.#witnesses) one.refused?.(action);
+      const action = effect.type === 'refuse' ? this.#operatorRequests.get(effect.id) : undefined;
+      if (action?.node === node.name) for (const one of this.#observers) one.refused?.(action);
     } else if (operation.node === node) {
       if (effect.type === 'refuse')
         return this.#complete(operation, { kind: 'fail', error: refusedByNode });
@@ -103,8 +122,11 @@ export class Clients {
     }
   }
 
-  /** The same for a program's own client, which has heard last from `server`. */
-  receiveOwn(effect: Return, server: WorldNode | undefined): void {
+  /**
+   * Completes an operation with the result of a program's own client. `server` is the node from
+   * which that client last received a message.
+   */
+  receiveOwn(effect: Return, server: EpisodeNode | undefined): void {
     const operation = this.#pending.get(effect.id);
     if (operation === undefined) return;
     const isOk = effect.type === 'respond';
@@ -115,13 +137,13 @@ export class Clients {
     );
   }
 
-  /** Ends the pending operations that `isLost` selects, without a response. */
+  /** Completes the pending operations that `isLost` selects, with an unknown outcome. */
   abandon(isLost: (operation: ClientOperation) => boolean, error: string = clientTimeout): void {
     for (const operation of this.#pending.values())
       if (isLost(operation)) this.#complete(operation, { kind: 'unknown', error });
   }
 
-  #complete(operation: ClientOperation, outcome: Outcome, server?: WorldNode): void {
+  #complete(operation: ClientOperation, outcome: Outcome, server?: EpisodeNode): void {
     const { id, thread, op } = operation;
     const completion = this.#workload.completion(op, outcome);
     this.#pending.delete(id);
@@ -137,6 +159,6 @@ export class Clients {
         this.updateId = Math.max(this.updateId, id);
       }
     }
-    for (const witness of this.#witnesses) witness.completed?.(operation, completion, server);
+    for (const observer of this.#observers) observer.completed?.(operation, completion, server);
   }
 }

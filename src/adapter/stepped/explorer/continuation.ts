@@ -1,32 +1,39 @@
 /**
- * A policy that replays the actions up to a lead, and then hands the episode to a new adversary.
+ * A continuation is a policy that replays an episode's actions up to a lead, and then lets a new
+ * adversary try to turn that lead into a failure.
+ *
+ * A lead is a violated protocol rule that may be harmless, and so fails a test only if a crash, an
+ * anomaly or a violated invariant follows.
  */
 
 import type { Action } from '../../../system-kind/episode.ts';
 import type { Effect } from '../contract.ts';
 import { Adversary } from './adversary.ts';
 import { type Policy, replayOf } from './policy.ts';
-import { drawProfile } from './profile.ts';
-import type { World } from './world.ts';
+import { profileOf } from './profile.ts';
+import type { EpisodeState } from './state.ts';
 
 export interface Branch {
-  /** The seed of the adversary's profile and choices. */
+  /** The seed of the new adversary's profile and choices. */
   readonly key: number;
-  /** The node that took the lead's step. */
+  /** The node whose step violated the protocol rule. */
   readonly culprit?: string | undefined;
 }
 
-/** A message that is older than this many strides counts as lost, unless links lose none. */
-const stridesInFlight = 2;
+/**
+ * When the new adversary takes over, an undelivered message counts as lost if the time has advanced
+ * this often since it was sent, unless the links are reliable.
+ */
+const timeActionsInFlight = 2;
 
 export class Continuation implements Policy {
-  readonly #world: World;
+  readonly #state: EpisodeState;
   readonly #prefix: Policy;
   readonly #branch: Branch;
   #adversary: Adversary | undefined;
 
-  constructor(world: World, prefix: readonly Action[], branch: Branch) {
-    this.#world = world;
+  constructor(state: EpisodeState, prefix: readonly Action[], branch: Branch) {
+    this.#state = state;
     this.#prefix = replayOf(prefix);
     this.#branch = branch;
   }
@@ -44,15 +51,16 @@ export class Continuation implements Policy {
   }
 
   #takeOver(): Adversary {
-    const world = this.#world;
-    const { outbox, setup, trace } = world;
+    const state = this.#state;
+    const { outbox, setup, trace } = state;
     const { key, culprit } = this.#branch;
-    const strides =
+    const timeActions =
       setup.episode.links === 'reliable' ? [] : trace.filter((one) => one.do === 'time');
-    const firstId = strides.at(-stridesInFlight)?.id ?? 0;
+    // A message's `by` is the ID of the action that caused it, and IDs grow with time.
+    const firstId = timeActions.at(-timeActionsInFlight)?.id ?? 0;
     const inFlight = outbox.filter(({ deliveries, by }) => deliveries === 0 && by >= firstId);
     outbox.splice(0, Infinity, ...inFlight);
-    this.#adversary = new Adversary(world, drawProfile(setup, key), key, setup.episode.ms);
+    this.#adversary = new Adversary(state, profileOf(setup, key), key, setup.episode.ms);
     this.#adversary.pursue(culprit);
     return this.#adversary;
   }

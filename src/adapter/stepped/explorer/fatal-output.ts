@@ -1,10 +1,10 @@
-/** A quick guess at whether the output of the nodes would fail a test. */
+/** Estimates cheaply whether the nodes' output would fail a test. */
 
 import { stripVTControlCharacters } from 'node:util';
 import { fatalKindOf } from '#packages/core/fatal-lines';
 import type { Setup } from './setup.ts';
 
-/** Returns whether some line of a text is fatal. */
+/** Returns a predicate that tells whether any line of a text is fatal. */
 export function fatalOutputTest({ logs }: Setup): (text: string) => boolean {
   const fatal = logs.fatal.map((parts) => new RegExp(...parts));
   const ignore = logs.ignore.map((parts) => new RegExp(...parts));

@@ -2,19 +2,19 @@
 
 import type { FaultSpec } from '#nemesis/schedule/schedule';
 import type { Unsynced } from '#nemesis/world/world';
-import type { WorldNode } from './node.ts';
+import type { EpisodeNode } from './node.ts';
 
 export interface Fault {
-  /** Of the action that injected it. */
+  /** The ID of the action that injected the fault. */
   readonly id: number;
   readonly spec: FaultSpec;
-  /** Those of its targets that it could affect. */
-  readonly nodes: readonly WorldNode[];
-  /** The links that it blocks, each from one node to another. */
-  readonly cuts: readonly (readonly [WorldNode, WorldNode])[];
+  /** The targets that the fault could affect when it was injected. */
+  readonly nodes: readonly EpisodeNode[];
+  /** The directed links that the fault blocks, as pairs of sender and recipient. */
+  readonly cuts: readonly (readonly [EpisodeNode, EpisodeNode])[];
 }
 
-/** Returns what a crash does to unsynced writes; undefined for any other fault. */
+/** Returns what a crash does to unsynced writes, or undefined if the fault is not a crash. */
 export function unsyncedIn(spec: FaultSpec): Unsynced | undefined {
   if (spec.kind === 'kill' || spec.kind === 'upgrade') return 'kept';
   if (spec.kind !== 'power-loss') return undefined;
@@ -22,22 +22,25 @@ export function unsyncedIn(spec: FaultSpec): Unsynced | undefined {
 }
 
 /** Whether a fault of this kind can affect the node now. */
-export const canAffect = ({ kind }: FaultSpec, node: WorldNode): boolean =>
+export const canAffect = ({ kind }: FaultSpec, node: EpisodeNode): boolean =>
   kind === 'partition' || (kind === 'pause' ? node.isRunning : node.isUp);
 
-/** The links of a partition: its `cuts`, or else those between its targets and the other nodes. */
+/**
+ * Returns the links that a partition blocks: those listed in its `cuts`, or else those between its
+ * targets and the other nodes.
+ */
 export function cutsOf(
   spec: FaultSpec,
-  targets: readonly WorldNode[],
-  all: readonly WorldNode[],
+  targets: readonly EpisodeNode[],
+  all: readonly EpisodeNode[],
 ): Fault['cuts'] {
   if (spec.kind !== 'partition') return [];
   const { direction = 'both', cuts } = spec as { direction?: string; cuts?: string[][] };
-  const isListed = (a: WorldNode, b: WorldNode): boolean =>
+  const isListed = (a: EpisodeNode, b: EpisodeNode): boolean =>
     cuts
       ? cuts.some(([from, to]) => from === a.name && to === b.name)
       : targets.includes(a) && !targets.includes(b);
-  const links: [WorldNode, WorldNode][] = [];
+  const links: [EpisodeNode, EpisodeNode][] = [];
   for (const from of all) {
     for (const to of all) {
       const isCut =

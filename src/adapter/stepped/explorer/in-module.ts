@@ -1,6 +1,8 @@
 /**
- * Runs the episodes of a search in a module's own process, where a step is a function call. The
- * harness sends a `Batch` as one line, and gets a line for each result.
+ * Runs the episodes of a search inside the process of a JavaScript module, where a step is a
+ * function call. The harness sends a `Batch` as one line, and receives one line for each result.
+ *
+ * A task is one episode to run, and its result says whether it seems to fail.
  */
 
 import { AssertionReader } from '../assertion-file.ts';
@@ -19,7 +21,10 @@ export interface Batch {
   readonly tasks: readonly Task[];
 }
 
-/** Like a round trip through JSON, but several times faster. Nodes must share no objects. */
+/**
+ * Deep-copies plain data like a round trip through JSON, but several times faster. Payloads are
+ * copied because nodes must not share objects.
+ */
 function copy(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((one) => copy(one ?? null));
@@ -32,7 +37,9 @@ function copy(value: unknown): unknown {
   return fields;
 }
 
-/** The same for what a node has made, which may contain instances of classes. */
+/**
+ * Deep-copies a value that a node has produced. Unlike `copy`, it supports instances of classes.
+ */
 function snapshot(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(snapshot);
@@ -43,29 +50,40 @@ function snapshot(value: unknown): unknown {
   return fields;
 }
 
-const copyOf = (payload: unknown): unknown => copy((payload as Payload).value);
+const copyPayloadValue = (payload: unknown): unknown => copy((payload as Payload).value);
 
-/** The world has made the input for this step alone, so it is changed in place. */
+/**
+ * Replaces the payloads in an input with copies of their values, which is what a module expects.
+ * The input is changed in place, because it was created for this step alone.
+ */
 function unwrap(input: Input): void {
-  if (input.type === 'message') (input as { body: unknown }).body = copyOf(input.body);
+  if (input.type === 'message') (input as { body: unknown }).body = copyPayloadValue(input.body);
   else if (input.type === 'start') {
     const { records, nodes, options } = input;
     Object.assign(input, {
-      records: records.map(copyOf),
+      records: records.map(copyPayloadValue),
       nodes: [...nodes],
       options: copy(options),
     });
   }
 }
 
-/** Nothing in a search reads the text of a payload. */
-function wrapped(effect: Effect, keep: (value: unknown) => unknown): Effect {
+/**
+ * Converts a module's effect to the harness's form. Payloads get a value but no text, because
+ * nothing in a search reads the text.
+ */
+function wrapped(effect: Effect, isolatePayload: (value: unknown) => unknown): Effect {
   const { node } = effect;
   if (effect.type === 'send')
-    return { type: 'send', node, to: effect.to, body: { value: keep(effect.body) } as Payload };
+    return {
+      type: 'send',
+      node,
+      to: effect.to,
+      body: { value: isolatePayload(effect.body) } as Payload,
+    };
   if (effect.type === 'members') return { type: 'members', node, members: [...effect.members] };
   if (effect.type !== 'write') return effect;
-  const record = { value: keep(effect.record) } as Payload;
+  const record = { value: isolatePayload(effect.record) } as Payload;
   return {
     type: 'write',
     node,
@@ -75,7 +93,10 @@ function wrapped(effect: Effect, keep: (value: unknown) => unknown): Effect {
   };
 }
 
-/** A module's step function. `copiesPayloads`: its glue never returns an object of a node. */
+/**
+ * A module's step function. `copiesPayloads` says that the module's glue already copies each
+ * payload, so its effects never refer to a node's own objects.
+ */
 export interface Module {
   readonly step: Step;
   readonly copiesPayloads: boolean;
@@ -85,8 +106,8 @@ async function runEpisode(
   { step, copiesPayloads }: Module,
   episode: QuickEpisode,
 ): Promise<Result> {
-  const keep = copiesPayloads ? (value: unknown) => value : snapshot;
-  const wrap = (effect: Effect): Effect => wrapped(effect, keep);
+  const isolatePayload = copiesPayloads ? (value: unknown) => value : snapshot;
+  const wrap = (effect: Effect): Effect => wrapped(effect, isolatePayload);
   for (let inputs = episode.nextInputs(); inputs; inputs = episode.nextInputs()) {
     for (const input of inputs) unwrap(input);
     let effects: Effect[];
@@ -106,13 +127,16 @@ async function runEpisode(
 let sources: { readonly text: string; readonly value: Shared['rules']['sources'] } | undefined;
 
 const assertionsPath = process.env['ANTITHESIS_SDK_LOCAL_OUTPUT'];
-/** The harness reads that file too, but cannot tell to which episode a line belongs. */
+/**
+ * Reads the file of Antithesis assertions after each episode. The harness reads that file too, but
+ * cannot tell to which episode a line belongs.
+ */
 const assertions = assertionsPath ? new AssertionReader(assertionsPath) : undefined;
 
-/** Undefined between searches. */
+/** The episode that is running, or undefined if none is. */
 let running: QuickEpisode | undefined;
 
-/** Gives the module's output to the running episode. Returns false if there is none. */
+/** Passes the module's output to the running episode. Returns false if no episode is running. */
 export function capture(text: string): boolean {
   running?.printed(text);
   return running !== undefined;
@@ -129,7 +153,8 @@ export async function* runBatch(module: Module, batch: Batch): AsyncGenerator<Re
   };
   let hasStalled = false;
   for (const task of tasks) {
-    // A stall costs as much as several episodes, and one is enough.
+    // After one stall, the fault-free phase is skipped: a stall costs as much as several episodes,
+    // and the search needs only one.
     running = new QuickEpisode(shared, hasStalled ? { ...task, endsCalm: false } : task);
     const result = await runEpisode(module, running);
     running = undefined;

@@ -1,6 +1,7 @@
 /**
- * Runs the episodes of a search over the pipes of a program. If its glue can hold several clusters,
- * several episodes advance in each round trip.
+ * Runs the episodes of a search over the pipes of a program. If the program can hold several
+ * clusters at once, several episodes advance in each round trip. A lane is one of those clusters,
+ * in which episodes run one after another. An episode that seems to fail is called a suspect.
  */
 
 import { type Effect, effectsIn, type Input, inputText } from '../contract.ts';
@@ -8,12 +9,18 @@ import { ContractError } from '../contract-error.ts';
 import { QuickEpisode, type Result, type Shared, type Task } from './quick-episode.ts';
 import { ProcessLost, type Session } from './session.ts';
 
-/** Cluster 0 is that of tests, and of glue that knows no clusters. */
+/**
+ * Encodes the inputs of a step as one line. Cluster 0 is the one that tests use, and the only one
+ * of a glue that does not support clusters.
+ */
 export const lineOf = (inputs: readonly Input[], cluster?: number): string =>
   `[${inputs.map((input) => inputText(input, cluster)).join()}]`;
 
-/** Only an episode among others gets the effect `clusters`, so its adversary must not see it. */
-const isOfEpisode = ({ type }: { readonly type: string }): boolean => type !== 'clusters';
+/**
+ * Filters out the effect `clusters`. An episode gets that effect only when it runs beside others,
+ * so it would make the adversary behave differently than in a run alone.
+ */
+const isNotClustersEffect = ({ type }: { readonly type: string }): boolean => type !== 'clusters';
 
 interface Lane {
   readonly cluster: number | undefined;
@@ -22,23 +29,23 @@ interface Lane {
 }
 
 /**
- * Runs `width` episodes at a time. If the program crashes or breaks the contract, the results end
- * with those that were running, all of which are then suspects. So are all that were running when
- * it printed a fatal line or reported a false assertion.
+ * Runs the tasks, `laneCount` episodes at a time. If the program crashes or breaks the contract, no
+ * further task starts, and every running episode becomes a suspect. A fatal line or a false
+ * assertion also makes every running episode a suspect, because its lane is unknown.
  */
 export async function runInLanes(
   session: Session,
   shared: Shared,
   tasks: readonly Task[],
-  width: number,
+  laneCount: number,
 ): Promise<Result[]> {
   const nodes = [...shared.setup.nodes, ...shared.setup.spares];
   const hasClients = shared.setup.clientNetwork !== undefined;
   const results: Result[] = [];
-  let started = Math.min(width, tasks.length);
-  let lanes = tasks.slice(0, width).map(
+  let started = Math.min(laneCount, tasks.length);
+  let lanes = tasks.slice(0, laneCount).map(
     (task, i): Lane => ({
-      cluster: width > 1 ? i + 1 : undefined,
+      cluster: laneCount > 1 ? i + 1 : undefined,
       task: i,
       episode: new QuickEpisode(shared, task),
     }),
@@ -71,7 +78,7 @@ export async function runInLanes(
       session.counts.responded();
       for (const [i, { episode }] of lanes.entries())
         episode.take(
-          effectsIn(responses[i] ?? '', nodes, hasClients).filter(isOfEpisode) as Effect[],
+          effectsIn(responses[i] ?? '', nodes, hasClients).filter(isNotClustersEffect) as Effect[],
         );
     } catch (error) {
       if (!(error instanceof ProcessLost || error instanceof ContractError)) throw error;

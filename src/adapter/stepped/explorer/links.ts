@@ -1,16 +1,23 @@
-/** The links between the nodes of an episode. A message that no action delivers is lost. */
+/**
+ * The links between the nodes of an episode. A message that no action delivers is lost. An action
+ * names its message by the earlier action that sent it (`by`), its position among that action's
+ * messages (`nth`), and a hash of its type (`shape`).
+ *
+ * A `reliable` link delivers every message in order, a `fifo` link may skip some, and a `datagram`
+ * link may also reorder and repeat them.
+ */
 
 import type { Action, Episode } from '../../../system-kind/episode.ts';
 import type { Payload } from '../payload.ts';
-import type { Message, WorldNode } from './node.ts';
+import type { EpisodeNode, Message } from './node.ts';
 import { shapeOf } from './shape.ts';
 
 export class Link {
-  /** All that it has carried, in order. */
+  /** Every message that has been sent on the link, in order. */
   readonly messages: Message[] = [];
-  /** The partitions that block it. */
+  /** The number of partitions that block the link. */
   cuts = 0;
-  /** No earlier message can arrive any more. */
+  /** The index in `messages` of the first message that can still arrive. */
   next = 0;
 }
 
@@ -25,11 +32,11 @@ export class Links {
     this.#links = Array.from({ length: nodes * nodes }, () => new Link());
   }
 
-  of(from: WorldNode, to: WorldNode): Link {
+  of(from: EpisodeNode, to: EpisodeNode): Link {
     return this.#links[from.index * this.#count + to.index] as Link;
   }
 
-  send(from: WorldNode, to: WorldNode, body: Payload, by: number): Message {
+  send(from: EpisodeNode, to: EpisodeNode, body: Payload, by: number): Message {
     const { messages } = this.of(from, to);
     const sequence = messages.length;
     const last = sequence > 0 ? messages[sequence - 1] : undefined;
@@ -53,26 +60,30 @@ export class Links {
   /** Returns the message that the action delivers, if the link allows that. */
   take(link: Link, action: Extract<Action, { do: 'deliver' }>): Message | undefined {
     if (link.cuts > 0) return undefined;
-    const message = this.#kind === 'reliable' ? link.messages[link.next] : find(link, action);
+    const message =
+      this.#kind === 'reliable' ? link.messages[link.next] : findMessage(link, action);
     if (message && this.#kind !== 'datagram') link.next = message.sequence + 1;
     return message;
   }
 
-  /** A new process gets nothing that was sent on a connection to an earlier one. */
-  reconnect(to: WorldNode): void {
+  /**
+   * Drops the messages in flight to a node that restarts, because they were sent on connections to
+   * its previous process. Datagrams can still arrive.
+   */
+  reconnect(to: EpisodeNode): void {
     if (this.#kind !== 'datagram') this.discardTo(to);
   }
 
-  /** No message that has been sent to this node arrives any more. */
-  discardTo(to: WorldNode): void {
+  /** Drops all messages that have been sent to this node so far. */
+  discardTo(to: EpisodeNode): void {
     for (let from = 0; from < this.#count; from += 1) {
       const link = this.#links[from * this.#count + to.index] as Link;
       link.next = link.messages.length;
     }
   }
 
-  /** The messages that must still arrive, because these links lose none. */
-  owed(): Message[] {
+  /** Returns the messages that must still be delivered, which only reliable links have. */
+  undelivered(): Message[] {
     if (this.#kind !== 'reliable') return [];
     return this.#links
       .flatMap(({ messages, next }) => messages.slice(next))
@@ -80,16 +91,20 @@ export class Links {
   }
 }
 
-function find(
+/**
+ * Returns the message that the action names, or else the latest one of the same shape. The named
+ * one may never have been sent, if shrinking has removed an earlier action.
+ */
+function findMessage(
   { messages, next }: Link,
   { by, nth, shape }: Extract<Action, { do: 'deliver' }>,
 ): Message | undefined {
-  let alike: Message | undefined;
+  let latestOfShape: Message | undefined;
   for (let i = messages.length - 1; i >= next; i -= 1) {
     const message = messages[i] as Message;
     if (message.shape !== (shape ?? message.shape)) continue;
     if (message.by === by && message.nth === nth) return message;
-    alike ??= message;
+    latestOfShape ??= message;
   }
-  return alike;
+  return latestOfShape;
 }

@@ -1,198 +1,240 @@
 /**
- * The adversary's moves. Each is aimed at one node, and is made at a random time or as a reaction
- * to a step. A move knows the contract of stepped nodes, and no protocol.
+ * The moves of the adversary, which chooses the actions of an episode at random. A move plans a
+ * fault or some requests around one target node, either at a random time or as a reaction to a
+ * step. Moves rely only on the contract of stepped nodes, and assume no particular protocol.
+ *
+ * Durations are in beats, which are tenths of an election timeout.
  */
 
 import type { FaultSpec } from '#nemesis/schedule/schedule';
-import type { Mail } from './mail.ts';
-import type { WorldNode } from './node.ts';
+import type { ActionQueue } from './action-queue.ts';
+import type { EpisodeNode } from './node.ts';
 import { operate } from './operator.ts';
-import type { Plan } from './plan.ts';
+import type { PendingMessages } from './pending-messages.ts';
 import { backlogPerBeat, type Requests } from './requests.ts';
-import { type Setup, beatsPerTimeout as timeout } from './setup.ts';
+import { beatsPerTimeout, type Setup } from './setup.ts';
 
-/** What a move works with. */
-export interface Means {
-  readonly plan: Plan;
-  readonly mail: Mail;
+/** The parts of the adversary through which a move plans its actions. */
+export interface MoveContext {
+  readonly queue: ActionQueue;
+  readonly messages: PendingMessages;
   readonly requests: Requests;
 }
 
 export interface Move {
   readonly weight: number;
-  /** Of the episodes that have it; by default 0.6. */
+  /** The share of episodes in which the move is enabled. The default is 0.6. */
   readonly share?: number;
-  /** Its weight among the ways to depose a leader. */
+  /** The move's weight when a profile draws the moves that depose a leader. */
   readonly deposes?: number;
   readonly isFault?: true;
-  /** It gives a leader something to replicate. */
+  /** Whether the move gives a leader something to replicate. */
   readonly isWork?: true;
-  /** As a reaction, it comes before one of the step's writes is durable. */
+  /**
+   * Whether the move, when it reacts to a step, is made before that step's writes are all durable.
+   */
   readonly interruptsWrite?: true;
   isPossible(setup: Setup): boolean;
-  make(means: Means, node: WorldNode): void;
+  make(context: MoveContext, node: EpisodeNode): void;
 }
 
-const needs =
+const allowsAnyOf =
   (...kinds: readonly string[]) =>
   ({ episode }: Setup): boolean =>
     kinds.some((kind) => episode.faults.includes(kind));
 
 export const canPartition = (setup: Setup): boolean =>
-  needs('partition')(setup) && setup.nodes.length > 1;
-export const canCrash = needs('kill', 'power-loss');
+  allowsAnyOf('partition')(setup) && setup.nodes.length > 1;
+export const canCrash = allowsAnyOf('kill', 'power-loss');
 const always = (): boolean => true;
 
-/** Replaces the partition, so that a majority is often connected. */
+/** Injects a partition after healing the current one, so that a majority is often connected. */
 export function partition(
-  plan: Plan,
+  queue: ActionQueue,
   shape: object,
-  targets: readonly WorldNode[],
+  targets: readonly EpisodeNode[],
   beats = Infinity,
 ): void {
-  plan.healAll('partition');
-  plan.inject({ kind: 'partition', style: 'drop', ...shape }, targets, beats);
+  queue.healAll('partition');
+  queue.inject({ kind: 'partition', style: 'drop', ...shape }, targets, beats);
 }
 
-function isolate({ plan }: Means, node: WorldNode): void {
-  const direction = plan.dice.pick(['both', 'both', 'both', 'both', 'both', 'in', 'out']);
-  partition(plan, { shape: 'isolate', direction }, [node]);
+function isolate({ queue }: MoveContext, node: EpisodeNode): void {
+  const direction = queue.rng.pick(['both', 'both', 'both', 'both', 'both', 'in', 'out']);
+  partition(queue, { shape: 'isolate', direction }, [node]);
 }
 
 /**
- * Leaves a bare majority or half of the nodes, or separates those that the node counts as voters.
+ * Splits the cluster into a bare majority and the rest, or into halves. Alternatively, it separates
+ * the nodes that `node` counts as voters from the others.
  */
-function split({ plan }: Means, node: WorldNode): void {
-  const { dice, nodes } = plan;
+function split({ queue }: MoveContext, node: EpisodeNode): void {
+  const { rng, nodes } = queue;
   const voters = nodes.filter(({ name }) => node.members?.includes(name));
-  if (voters.length > 0 && voters.length < nodes.length && dice.chance(0.5))
-    return partition(plan, { shape: 'isolate' }, voters);
-  const order = [node, ...dice.shuffled(nodes.filter((one) => one !== node))];
-  const side = order.slice(0, (nodes.length + Number(dice.chance(0.2))) >> 1);
+  if (voters.length > 0 && voters.length < nodes.length && rng.chance(0.5))
+    return partition(queue, { shape: 'isolate' }, voters);
+  const order = [node, ...rng.shuffled(nodes.filter((one) => one !== node))];
+  const roundsUp = rng.chance(0.2);
+  const side = order.slice(0, Math.floor((nodes.length + Number(roundsUp)) / 2));
   const isEven = 2 * side.length === nodes.length;
-  partition(plan, { shape: isEven ? 'halves' : 'isolate' }, side);
+  partition(queue, { shape: isEven ? 'halves' : 'isolate' }, side);
 }
 
-/** A follower misses a run of updates, and must then catch up. */
-function strand({ plan, requests }: Means, node: WorldNode): void {
-  const { dice, nodes, world } = plan;
+/** Isolates a follower during a run of updates, so that it must catch up afterwards. */
+function strand({ queue, requests }: MoveContext, node: EpisodeNode): void {
+  const { rng, nodes, state } = queue;
   const followers = nodes.filter(({ role }) => role !== 'leader');
-  if (followers.length === 0 || world.clients.updates === 0 || requests.backlog > 0) return;
-  requests.backlog = Math.round(dice.between(5, 30));
-  const beats = requests.backlog / backlogPerBeat + dice.between(2, timeout);
-  const target = followers.includes(node) ? node : dice.pick(followers);
-  partition(plan, { shape: 'isolate', direction: 'both' }, [target], beats);
+  if (followers.length === 0 || state.clients.updates === 0 || requests.backlog > 0) return;
+  requests.backlog = Math.round(rng.between(5, 30));
+  const beats = requests.backlog / backlogPerBeat + rng.between(2, beatsPerTimeout);
+  const target = followers.includes(node) ? node : rng.pick(followers);
+  partition(queue, { shape: 'isolate', direction: 'both' }, [target], beats);
 }
 
-/** The quorums of two sides then intersect only in this node. */
-export function bridge({ plan }: Means, node: WorldNode): void {
-  const others = plan.dice.shuffled(plan.nodes.filter((one) => one !== node));
+/**
+ * Splits the other nodes into two sides that both reach `node`. The quorums of the two sides then
+ * intersect only in that node.
+ */
+export function bridge({ queue }: MoveContext, node: EpisodeNode): void {
+  const others = queue.rng.shuffled(queue.nodes.filter((one) => one !== node));
   const side = others.splice(0, others.length >> 1);
   const cuts = side.flatMap((from) => others.map((to) => [from.name, to.name]));
-  if (cuts.length > 0) partition(plan, { shape: 'graph', direction: 'both', cuts }, plan.nodes);
+  if (cuts.length > 0) partition(queue, { shape: 'graph', direction: 'both', cuts }, queue.nodes);
 }
 
-function cutLinks({ plan }: Means): void {
-  const { dice, nodes } = plan;
+function cutLinks({ queue }: MoveContext): void {
+  const { rng, nodes } = queue;
   const cuts = nodes.flatMap((from) =>
-    nodes.filter((to) => to !== from && dice.chance(0.3)).map((to) => [from.name, to.name]),
+    nodes.filter((to) => to !== from && rng.chance(0.3)).map((to) => [from.name, to.name]),
   );
-  if (cuts.length > 0) partition(plan, { shape: 'graph', direction: 'out', cuts }, nodes);
-}
-
-export function crashOf(plan: Plan, losesWrites = false): FaultSpec {
-  const isKill =
-    !plan.allows('power-loss') || (plan.allows('kill') && !losesWrites && plan.dice.chance(0.25));
-  if (isKill) return { kind: 'kill' };
-  return { kind: 'power-loss', unsynced: plan.dice.pick(['lost', 'lost', 'torn']) };
-}
-
-/** Most nodes restart at once, while the messages to their last process are still in flight. */
-function crash({ plan }: Means, node: WorldNode): void {
-  const { dice, nodes } = plan;
-  const targets = dice.chance(0.1) ? nodes : [node];
-  const isLong = targets.length === 1 && dice.chance(0.3) && nodes.every(({ isUp }) => isUp);
-  plan.inject(
-    crashOf(plan, node.held !== undefined),
-    targets,
-    isLong ? dice.between(2, 4 * timeout) : 0,
-  );
-}
-
-function outage({ plan }: Means, node: WorldNode): void {
-  plan.healAll('kill', 'power-loss', 'partition');
-  plan.inject(crashOf(plan), [node], plan.dice.between(1, 4) * timeout);
+  if (cuts.length > 0) partition(queue, { shape: 'graph', direction: 'out', cuts }, nodes);
 }
 
 /**
- * Takes the next node through a rolling upgrade, or through its rollback. The direction changes
- * once all have the same build, and sometimes earlier.
+ * Draws a kill or a power loss. With `losesWrites`, it is a power loss whenever the episode allows
+ * one.
  */
-function upgrade({ plan }: Means, node: WorldNode): void {
-  const { dice, nodes, world } = plan;
+export function crashOf(queue: ActionQueue, losesWrites = false): FaultSpec {
+  const isKill =
+    !queue.allows('power-loss') || (queue.allows('kill') && !losesWrites && queue.rng.chance(0.25));
+  if (isKill) return { kind: 'kill' };
+  return { kind: 'power-loss', unsynced: queue.rng.pick(['lost', 'lost', 'torn']) };
+}
+
+/**
+ * Crashes the node, or sometimes all nodes. Most restart at once, while messages to their previous
+ * process are still in flight.
+ */
+function crash({ queue }: MoveContext, node: EpisodeNode): void {
+  const { rng, nodes } = queue;
+  const targets = rng.chance(0.1) ? nodes : [node];
+  const staysDown = targets.length === 1 && rng.chance(0.3) && nodes.every(({ isUp }) => isUp);
+  queue.inject(
+    crashOf(queue, node.held !== undefined),
+    targets,
+    staysDown ? rng.between(2, 4 * beatsPerTimeout) : 0,
+  );
+}
+
+/** Heals all crashes and partitions, and crashes the node for one to four election timeouts. */
+function outage({ queue }: MoveContext, node: EpisodeNode): void {
+  queue.healAll('kill', 'power-loss', 'partition');
+  queue.inject(crashOf(queue), [node], queue.rng.between(1, 4) * beatsPerTimeout);
+}
+
+/**
+ * Takes the next node through a rolling upgrade or its rollback. The direction reverses once all
+ * nodes have the same build, and sometimes earlier.
+ */
+function upgrade({ queue }: MoveContext, node: EpisodeNode): void {
+  const { rng, nodes, state } = queue;
   const running = nodes.filter(({ isUp }) => isUp);
-  const due = () =>
-    running.filter(({ options }) => (options === world.setup.options) !== plan.rollsBack);
-  if (due().length === 0 || dice.chance(0.15)) plan.rollsBack = !plan.rollsBack;
-  const next = due().includes(node) ? node : dice.pick(due());
+  const nodesToSwitch = () =>
+    running.filter(({ options }) => (options === state.setup.options) !== queue.rollsBack);
+  if (nodesToSwitch().length === 0 || rng.chance(0.15)) queue.rollsBack = !queue.rollsBack;
+  const next = nodesToSwitch().includes(node) ? node : rng.pick(nodesToSwitch());
   if (next)
-    plan.inject({ kind: 'upgrade' }, [next], dice.chance(0.7) ? 0 : dice.between(2, timeout));
+    queue.inject(
+      { kind: 'upgrade' },
+      [next],
+      rng.chance(0.7) ? 0 : rng.between(2, beatsPerTimeout),
+    );
 }
 
-function pause({ plan }: Means, node: WorldNode): void {
-  plan.healAll('pause');
-  if (plan.dice.chance(0.5)) plan.healAll('partition');
-  plan.inject({ kind: 'pause' }, [node], plan.dice.between(0.5, 5) * timeout);
+function pause({ queue }: MoveContext, node: EpisodeNode): void {
+  queue.healAll('pause');
+  if (queue.rng.chance(0.5)) queue.healAll('partition');
+  queue.inject({ kind: 'pause' }, [node], queue.rng.between(0.5, 5) * beatsPerTimeout);
 }
 
-export const jump = (plan: Plan, nodes: readonly WorldNode[], beats: number): void =>
-  plan.inject({ kind: 'clock', mode: 'jump', offsetMs: Math.round(beats * plan.beatMs) }, nodes, 0);
+/** Moves the clocks of the nodes ahead by `beats`, or back if that is negative. */
+export const jump = (queue: ActionQueue, nodes: readonly EpisodeNode[], beats: number): void =>
+  queue.inject(
+    { kind: 'clock', mode: 'jump', offsetMs: Math.round(beats * queue.beatMs) },
+    nodes,
+    0,
+  );
 
-function timeOut({ plan }: Means, node: WorldNode): void {
-  jump(plan, plan.dice.chance(0.5) ? [node] : [node, plan.dice.pick(plan.nodes)], 2 * timeout);
+/** Expires the election timer of the node, and often of a second one, by a jump of the clock. */
+function timeOut({ queue }: MoveContext, node: EpisodeNode): void {
+  jump(
+    queue,
+    queue.rng.chance(0.5) ? [node] : [node, queue.rng.pick(queue.nodes)],
+    2 * beatsPerTimeout,
+  );
 }
 
-/** A node whose peers reach it soon learns what its clock hides. */
-function setClockBack(means: Means, node: WorldNode): void {
-  const { plan } = means;
-  if (plan.allows('partition') && plan.nodes.length > 1) isolate(means, node);
-  jump(plan, [node], -plan.dice.between(0.25, 10) * timeout);
+/**
+ * Sets the node's clock back. The node is isolated first, because its peers would otherwise soon
+ * tell it that its view is out of date.
+ */
+function setClockBack(context: MoveContext, node: EpisodeNode): void {
+  const { queue } = context;
+  if (queue.allows('partition') && queue.nodes.length > 1) isolate(context, node);
+  jump(queue, [node], -queue.rng.between(0.25, 10) * beatsPerTimeout);
 }
 
-function redeliver({ plan, mail }: Means, node: WorldNode): void {
-  const old = mail.oldMessagesTo(node);
-  for (let left = plan.dice.pick([1, 2, 4]); left > 0 && old.length > 0; left -= 1)
-    plan.deliver(plan.dice.pick(old));
+function redeliver({ queue, messages }: MoveContext, node: EpisodeNode): void {
+  const old = messages.oldMessagesTo(node);
+  for (let left = queue.rng.pick([1, 2, 4]); left > 0 && old.length > 0; left -= 1)
+    queue.deliver(queue.rng.pick(old));
 }
 
-function update({ plan, requests }: Means, node: WorldNode): void {
-  const server = node.role === 'leader' ? node : plan.dice.pick(plan.servers);
-  const count = plan.dice.pick([1, 1, 1, 2, 2, 5, 12]);
-  const isBatch = plan.dice.chance(0.5);
-  // Without a leader, proposers compete.
-  const contends = server.role !== 'leader' && !isBatch;
+function update({ queue, requests }: MoveContext, node: EpisodeNode): void {
+  const server = node.role === 'leader' ? node : queue.rng.pick(queue.servers);
+  const count = queue.rng.pick([1, 1, 1, 2, 2, 5, 12]);
+  const isBatch = queue.rng.chance(0.5);
+  // Without a leader, the updates go to different nodes, so that their proposals compete.
+  const areCompeting = server.role !== 'leader' && !isBatch;
   for (let left = count; left > 0; left -= 1)
-    plan.invoke(
-      contends ? plan.dice.pick(plan.servers) : server,
+    queue.invoke(
+      areCompeting ? queue.rng.pick(queue.servers) : server,
       requests.update(),
       isBatch && left > 1,
     );
 }
 
-/** A node that does not lead may serve stale reads too. */
-function read({ plan, requests }: Means): void {
-  const nodes = plan.dice.chance(0.2) ? plan.nodes : plan.servers;
-  for (const node of nodes) for (const op of requests.reads(2)) plan.invoke(node, op);
+/**
+ * Reads at every node that claims to lead, and sometimes at all, since a follower may serve stale
+ * reads too.
+ */
+function read({ queue, requests }: MoveContext): void {
+  const nodes = queue.rng.chance(0.2) ? queue.nodes : queue.servers;
+  for (const node of nodes) for (const op of requests.reads(2)) queue.invoke(node, op);
 }
 
-/** A fault that only makes the node's messages, clients or disk slow or unreliable. */
+/** Returns a move whose fault only makes a node's messages, clients or disk slow or unreliable. */
 const impairment = (kind: string, parameters: (beatMs: number) => object = () => ({})): Move => ({
   weight: 0.3,
   share: 0.25,
   isFault: true,
-  isPossible: (setup) => needs(kind)(setup),
-  make: ({ plan }, node) =>
-    plan.inject({ kind, ...parameters(plan.beatMs) }, [node], plan.dice.between(2, 4 * timeout)),
+  isPossible: (setup) => allowsAnyOf(kind)(setup),
+  make: ({ queue }, node) =>
+    queue.inject(
+      { kind, ...parameters(queue.beatMs) },
+      [node],
+      queue.rng.between(2, 4 * beatsPerTimeout),
+    ),
 });
 
 const isFault = true;
@@ -203,17 +245,17 @@ export const moves: Readonly<Record<string, Move>> = {
   strand: { weight: 4, share: 0.3, isFault, isPossible: canPartition, make: strand },
   bridge: { weight: 1, isFault, isPossible: canPartition, make: bridge },
   cutLinks: { weight: 1, isFault, isPossible: canPartition, make: cutLinks },
-  heal: { weight: 1, isPossible: canPartition, make: ({ plan }) => plan.healAll('partition') },
+  heal: { weight: 1, isPossible: canPartition, make: ({ queue }) => queue.healAll('partition') },
   crash: { weight: 3, isFault, isPossible: canCrash, make: crash },
   tear: { weight: 1, isFault, interruptsWrite: true, isPossible: canCrash, make: crash },
   outage: { weight: 0.3, deposes: 1, isFault, isPossible: canCrash, make: outage },
-  pause: { weight: 1, deposes: 1, isFault, isPossible: needs('pause'), make: pause },
-  timeOut: { weight: 3, isFault, isPossible: needs('clock'), make: timeOut },
+  pause: { weight: 1, deposes: 1, isFault, isPossible: allowsAnyOf('pause'), make: pause },
+  timeOut: { weight: 3, isFault, isPossible: allowsAnyOf('clock'), make: timeOut },
   clockBack: {
     weight: 0.5,
     deposes: 1,
     isFault,
-    isPossible: needs('clock'),
+    isPossible: allowsAnyOf('clock'),
     make: setClockBack,
   },
   redeliver: {
@@ -227,18 +269,20 @@ export const moves: Readonly<Record<string, Move>> = {
     weight: 3,
     share: 1,
     isWork: true,
-    isPossible: (setup) => needs('transfer')(setup) || setup.spares.length > 0,
-    make: ({ plan }, node) => operate(plan, node),
+    isPossible: (setup) => allowsAnyOf('transfer')(setup) || setup.spares.length > 0,
+    make: ({ queue }, node) => operate(queue, node),
   },
   upgrade: {
     weight: 12,
     share: 1,
     deposes: 2,
     isFault,
-    isPossible: (setup) => needs('upgrade')(setup) && setup.upgraded !== undefined,
+    isPossible: (setup) => allowsAnyOf('upgrade')(setup) && setup.upgraded !== undefined,
     make: upgrade,
   },
-  slowLink: impairment('slow-link', (beatMs) => ({ latencyMs: Math.ceil((beatMs * timeout) / 2) })),
+  slowLink: impairment('slow-link', (beatMs) => ({
+    latencyMs: Math.ceil((beatMs * beatsPerTimeout) / 2),
+  })),
   loss: impairment('loss'),
   flapping: impairment('flapping'),
   reset: impairment('reset'),
@@ -247,6 +291,6 @@ export const moves: Readonly<Record<string, Move>> = {
   clientCut: impairment('client-cut'),
   slowDisk: impairment('disk', (beatMs) => ({
     mode: 'slow',
-    fsyncMs: Math.ceil(beatMs * timeout),
+    fsyncMs: Math.ceil(beatMs * beatsPerTimeout),
   })),
 };

@@ -1,6 +1,9 @@
 /**
- * A program's own clients in the world of an episode. Each starts with its first operation, and
- * handles every input at once.
+ * Executes the actions that concern a program's own clients in an episode. A client starts when it
+ * gets its first operation, and handles every input at once, without a queue.
+ *
+ * Such clients are part of the tested program, with their own retries and sessions, and are named
+ * `c1`, `c2` and so on.
  */
 
 import { mix } from '../../../sim/mix.ts';
@@ -8,65 +11,65 @@ import type { Action } from '../../../system-kind/episode.ts';
 import type { ClientNetwork } from '../../../system-kind/step-loop.ts';
 import { clientName, isReturn } from '../clients/contract.ts';
 import { returnText } from '../clients/outcome.ts';
-import type { ClientEvent, Letter } from '../clients/trail.ts';
+import type { ClientEvent, ClientPacket } from '../clients/trail.ts';
 import { contractVersion, type Effect, type Input } from '../contract.ts';
 import { ClientLinks, type Connection } from './client-links.ts';
-import { type Message, WorldClient, type WorldNode } from './node.ts';
-import type { Witness } from './witness.ts';
-import type { World } from './world.ts';
+import { EpisodeClient, type EpisodeNode, type Message } from './node.ts';
+import type { Observer } from './observer.ts';
+import type { EpisodeState } from './state.ts';
 
 type ActionOf<Kind> = Extract<Action, { do: Kind }>;
 
-/** What the world does for its clients as for its nodes. */
+/** The private operations of `EpisodeState` that `OwnClients` needs to add inputs to a step. */
 export interface Stepping {
   readonly seed: number;
   /** Adds an input to the next step. */
   add(input: Input): void;
-  /** Adds the due ticks and timer of a participant. */
-  run(participant: WorldNode): void;
-  isCutFromClients(node: WorldNode): boolean;
+  /** Adds the due ticks and the due timer of a node or a client to the next step. */
+  run(participant: EpisodeNode): void;
+  isCutFromClients(node: EpisodeNode): boolean;
 }
 
-const letterOf = ({ from, to, body }: Message): Letter =>
-  to instanceof WorldClient
+const packetOf = ({ from, to, body }: Message): ClientPacket =>
+  to instanceof EpisodeClient
     ? { client: to.name, node: from.name, isReply: true, body }
     : { client: from.name, node: to.name, isReply: false, body };
 
 export class OwnClients {
-  readonly all: readonly WorldClient[];
+  readonly all: readonly EpisodeClient[];
   readonly network: ClientNetwork;
   readonly links: ClientLinks;
-  /** The messages from and to clients that no policy has taken yet. */
+  /** The messages to and from clients that the policy has not taken yet. */
   readonly outbox: Message[] = [];
-  readonly #world: World;
+  readonly #state: EpisodeState;
   readonly #stepping: Stepping;
-  readonly #witnesses: readonly Witness[];
-  readonly #byName: ReadonlyMap<string, WorldClient>;
+  readonly #observers: readonly Observer[];
+  readonly #byName: ReadonlyMap<string, EpisodeClient>;
 
   constructor(
-    world: World,
+    state: EpisodeState,
     network: ClientNetwork,
     stepping: Stepping,
-    witnesses: readonly Witness[],
+    observers: readonly Observer[],
   ) {
     this.all = Array.from(
-      { length: world.setup.clients },
-      (_, i) => new WorldClient(clientName(i + 1), world.nodes.length + i),
+      { length: state.setup.clients },
+      (_, i) => new EpisodeClient(clientName(i + 1), state.nodes.length + i, state.setup),
     );
     this.network = network;
-    this.links = new ClientLinks(network, world.nodes, this.all);
-    this.#world = world;
+    this.links = new ClientLinks(network, state.nodes, this.all);
+    this.#state = state;
     this.#stepping = stepping;
-    this.#witnesses = witnesses;
+    this.#observers = observers;
     this.#byName = new Map(this.all.map((client) => [client.name, client]));
   }
 
-  named(name: string): WorldClient | undefined {
+  named(name: string): EpisodeClient | undefined {
     return this.#byName.get(name);
   }
 
-  /** Those that can take an operation now. */
-  get idle(): WorldClient[] {
+  /** The clients that can begin an operation now. */
+  get idle(): EpisodeClient[] {
     return this.all.filter(({ call, hasCrashed, isPaused }) => !call && !hasCrashed && !isPaused);
   }
 
@@ -75,7 +78,10 @@ export class OwnClients {
     return isReset || !node.isUp || this.#stepping.isCutFromClients(node);
   }
 
-  /** As `World.#execute`. Undefined for an action that concerns no client. */
+  /**
+   * Executes an action that concerns a client. Returns whether the action was possible, or the
+   * action that took its place in the trace. Returns undefined if it concerns no client.
+   */
   execute(action: Action): boolean | Action | undefined {
     if (action.do === 'invoke') return this.#invoke(action);
     if (action.do === 'disconnect') return this.#disconnect(action);
@@ -83,43 +89,46 @@ export class OwnClients {
     if (action.do !== 'deliver') return undefined;
     const [sender, recipient] = [this.named(action.from), this.named(action.node)];
     if (sender === undefined && recipient === undefined) return undefined;
-    const from = sender ?? this.#world.nodeOf(action.from);
-    const to = sender ? this.#world.nodeOf(action.node) : recipient;
+    const from = sender ?? this.#state.nodeOf(action.from);
+    const to = sender ? this.#state.nodeOf(action.node) : recipient;
     return from !== undefined && to !== undefined && this.#deliver(from, to, action);
   }
 
   passTime(): void {
     for (const client of this.all) {
-      client.isPaused &&= this.#world.elapsedMs < client.resumesAtMs;
+      client.isPaused &&= this.#state.elapsedMs < client.resumesAtMs;
       this.#run(client);
     }
   }
 
-  /** Carries out the effect of a client, except for those that nodes have too. */
-  perform(client: WorldClient, effect: Effect, by: number): void {
+  /** Performs a client's message or result. `EpisodeState` handles its timers, logs and panics. */
+  perform(client: EpisodeClient, effect: Effect, by: number): void {
     if (effect.type === 'send') this.send(client, effect, by);
     if (!isReturn(effect) || effect.id !== client.call?.request.id) return;
     client.call = undefined;
     this.#note({ kind: 'returned', client: client.name, text: returnText(effect) });
-    this.#world.clients.receiveOwn(effect, client.server);
+    this.#state.clients.receiveOwn(effect, client.server);
   }
 
-  send(from: WorldNode, { to: name, body }: Extract<Effect, { type: 'send' }>, by: number): void {
-    const to = from instanceof WorldClient ? this.#world.nodeOf(name) : this.named(name);
-    if (to === undefined || (to instanceof WorldClient && !to.isUp)) return;
+  send(from: EpisodeNode, { to: name, body }: Extract<Effect, { type: 'send' }>, by: number): void {
+    const to = from instanceof EpisodeClient ? this.#state.nodeOf(name) : this.named(name);
+    if (to === undefined || (to instanceof EpisodeClient && !to.isUp)) return;
     const message = this.links.send(from, to, body, by);
     this.outbox.push(message);
-    this.#note({ kind: 'sent', ...letterOf(message) });
+    this.#note({ kind: 'sent', ...packetOf(message) });
   }
 
-  /** An action that names a node goes to a client that has last heard from it, if one is idle. */
+  /**
+   * Gives an operation to an idle client. If the action names a node instead of a client, a client
+   * that last received a message from that node is preferred.
+   */
   #invoke(action: ActionOf<'invoke'>): boolean | Action {
     const { idle } = this;
-    const near = idle.filter(({ server }) => server?.name === action.node);
-    const choices = near.length > 0 ? near : idle;
+    const clientsOfNode = idle.filter(({ server }) => server?.name === action.node);
+    const choices = clientsOfNode.length > 0 ? clientsOfNode : idle;
     const client = this.named(action.node) ?? choices[(mix(action.id, 0) >>> 1) % choices.length];
     if (client === undefined || !idle.includes(client)) return false;
-    const { clients, elapsedMs } = this.#world;
+    const { clients, elapsedMs } = this.#state;
     if (client.starts === 0) this.#start(client);
     const request = clients.invoke(client, action.op, elapsedMs, this.all.indexOf(client));
     client.call = { request, sinceMs: elapsedMs };
@@ -129,16 +138,16 @@ export class OwnClients {
     return { do: 'invoke', id: action.id, node: client.name, op: action.op };
   }
 
-  #start(client: WorldClient): void {
-    const { setup, nodes, elapsedMs } = this.#world;
+  #start(client: EpisodeClient): void {
+    const { setup, nodes, elapsedMs } = this.#state;
     const bits = mix(this.#stepping.seed, -1 - this.all.indexOf(client));
     [client.starts, client.isUp] = [1, true];
-    client.nextTickMs = elapsedMs + 1 + (mix(bits, 1) % Math.ceil(setup.tickMs));
+    client.timer.nextTickMs = elapsedMs + 1 + (mix(bits, 1) % Math.ceil(setup.tickMs));
     this.#note({ kind: 'started', client: client.name });
     this.#stepping.add({
       type: 'start',
       node: client.name,
-      now: this.#world.clockOf(client),
+      now: this.#state.clockOf(client),
       version: contractVersion,
       nodes: nodes.map(({ name }) => name),
       records: [],
@@ -150,36 +159,37 @@ export class OwnClients {
     });
   }
 
-  #run(client: WorldClient): void {
+  #run(client: EpisodeClient): void {
     if (!client.isRunning) return;
-    client.lastNow = this.#world.clockOf(client);
+    client.lastNow = this.#state.clockOf(client);
     this.#stepping.run(client);
   }
 
-  #deliver(from: WorldNode, to: WorldNode, action: ActionOf<'deliver'>): boolean | Action {
+  #deliver(from: EpisodeNode, to: EpisodeNode, action: ActionOf<'deliver'>): boolean | Action {
     const { node } = this.links.between(from, to);
     if (!to.isRunning || this.#stepping.isCutFromClients(node)) return false;
     const { message, arrival = 'ordinary' } = this.links.take(from, to, action) ?? {};
     if (message === undefined) return false;
     const { by, nth, shape, body } = message;
     message.deliveries += 1;
-    this.#note({ kind: 'arrived', arrival, ...letterOf(message) });
-    if (to instanceof WorldClient) {
+    this.#note({ kind: 'arrived', arrival, ...packetOf(message) });
+    if (to instanceof EpisodeClient) {
       to.server = from;
       this.#run(to);
     } else this.#stepping.run(to);
-    const now = this.#world.clockOf(to);
+    const now = this.#state.clockOf(to);
     this.#stepping.add({ type: 'message', node: to.name, now, from: from.name, body });
     const { late: _, ...taken } = { ...action, by, nth, shape };
     return arrival === 'ordinary' ? taken : { ...taken, late: true };
   }
 
   /**
-   * The input comes alone, and at the client's last time. A timer could otherwise send a request
-   * first, which the client would take for failed although its new connection delivers it.
+   * Tells a client that its connection has broken. The input comes without ticks or timers, and has
+   * the client's previous time. Otherwise a timer could send a request first, which the client
+   * would then consider failed although its new connection delivers it.
    */
   #disconnect(action: ActionOf<'disconnect'>): boolean {
-    const [client, node] = [this.named(action.client), this.#world.nodeOf(action.from)];
+    const [client, node] = [this.named(action.client), this.#state.nodeOf(action.from)];
     if (!client?.isRunning || node === undefined) return false;
     const connection = this.links.between(client, node);
     if (!connection.isOpen) return false;
@@ -190,7 +200,9 @@ export class OwnClients {
     return true;
   }
 
-  /** The last client never crashes. */
+  /**
+   * Crashes or pauses a client, or moves its clock ahead. The last remaining client never crashes.
+   */
   #disturb({ client: name, by, ms = 0 }: ActionOf<'disturb'>): boolean {
     const client = this.named(name);
     if (!client?.isRunning) return false;
@@ -199,18 +211,18 @@ export class OwnClients {
       this.#note({ kind: 'crashed', client: name });
       client.crash('kept', 0);
       client.call = undefined;
-      this.#world.clients.abandon(({ node }) => node === client, 'the client crashed');
+      this.#state.clients.abandon(({ node }) => node === client, 'the client crashed');
       return true;
     }
     const text = by === 'pause' ? `paused for ${ms} ms` : `had its clock moved ahead by ${ms} ms`;
     this.#note({ kind: 'disturbed', client: name, text });
-    if (by === 'pause') [client.isPaused, client.resumesAtMs] = [true, this.#world.elapsedMs + ms];
+    if (by === 'pause') [client.isPaused, client.resumesAtMs] = [true, this.#state.elapsedMs + ms];
     else client.skewMs += ms;
     this.#run(client);
     return true;
   }
 
   #note(event: ClientEvent): void {
-    for (const witness of this.#witnesses) witness.client?.(event);
+    for (const observer of this.#observers) observer.client?.(event);
   }
 }

@@ -1,38 +1,55 @@
 /**
- * Probes follow a rare step: one of the first of its signature, in a cluster that is already
- * serving. What such a step gets wrong is usually repaired by the next messages, or hidden by the
- * next fault.
+ * A probe is a fixed sequence of faults that follows a rare step, that is, one of the first steps
+ * of its kind in a cluster that is already serving. A mistake in such a step is usually repaired by
+ * the next messages or hidden by the next fault, and the probe prevents that.
+ *
+ * A step's kind is a hash of its node's role and of the types of its input and effects. Durations
+ * are in beats, which are tenths of an election timeout.
  */
 
 import type { Effect } from '../contract.ts';
-import { canCrash, canPartition, crashOf, jump, type Means, partition } from './moves.ts';
-import type { WorldNode } from './node.ts';
-import { type Setup, beatsPerTimeout as timeout } from './setup.ts';
-import type { World } from './world.ts';
+import { canCrash, canPartition, crashOf, jump, type MoveContext, partition } from './moves.ts';
+import type { EpisodeNode } from './node.ts';
+import { beatsPerTimeout, type Setup } from './setup.ts';
+import type { EpisodeState } from './state.ts';
 
 export interface Probe {
-  /** The share of the episodes that have it, and the range of its chance at a rare step. */
+  /**
+   * `share` is the share of episodes in which the probe is enabled. `chance` is the range from
+   * which an episode draws the probability of making it at a rare step.
+   */
   readonly share: number;
   readonly chance: readonly [number, number];
-  /** Replaces `share` where the protocol rules run, if mostly they see what it reveals. */
+  /**
+   * Replaces `share` in episodes that check the protocol rules. A probe sets it if the bugs that it
+   * provokes are usually visible only to those rules.
+   */
   readonly shareWithRules?: number;
-  /** It applies to so few steps that an episode may have it beside another. */
+  /**
+   * Whether the probe applies to so few steps that an episode may enable it beside other probes.
+   */
   readonly isNarrow?: true;
-  /** If given, it is the last fault, and a calm phase follows after these beats. */
+  /** If set, the probe is the last fault, and the fault-free phase begins this many beats later. */
   readonly endsAfter?: number;
-  /** The actions per node that precede it, so that the other nodes can learn of the step. */
+  /**
+   * The probe is delayed by this many actions per node, so that the other nodes can learn of the
+   * step.
+   */
   readonly lag?: number;
   isPossible(setup: Setup): boolean;
   applies(
-    world: World,
-    node: WorldNode,
+    state: EpisodeState,
+    node: EpisodeNode,
     effects: readonly Effect[],
-    sender: WorldNode | undefined,
+    sender: EpisodeNode | undefined,
   ): boolean;
-  make(means: Means, node: WorldNode, sender: WorldNode | undefined): void;
+  make(context: MoveContext, node: EpisodeNode, sender: EpisodeNode | undefined): void;
 }
 
-/** The node restarts, and gets no message until it has campaigned with what it has recovered. */
+/**
+ * Restarts a node after a write, and blocks its incoming messages until it has campaigned with the
+ * state that it recovered.
+ */
 const recovery: Probe = {
   share: 0.15,
   shareWithRules: 0.75,
@@ -40,37 +57,41 @@ const recovery: Probe = {
   isPossible: (setup) => canCrash(setup) && canPartition(setup),
   applies: ({ elections }, { name }, effects) =>
     elections > 1 && effects.some(({ type, node }) => type === 'write' && node === name),
-  make({ plan }, node) {
-    const hasClock = plan.allows('clock');
-    const deaf = { kind: 'partition', shape: 'isolate', direction: 'in', style: 'drop' };
-    plan.healAll('partition');
-    plan.inject(deaf, [node], hasClock ? 1 : 2.5 * timeout);
-    plan.inject(crashOf(plan, true), [node], 0);
-    if (hasClock) jump(plan, [node], 2 * timeout);
+  make({ queue }, node) {
+    const allowsClockJump = queue.allows('clock');
+    const incomingCut = { kind: 'partition', shape: 'isolate', direction: 'in', style: 'drop' };
+    queue.healAll('partition');
+    queue.inject(incomingCut, [node], allowsClockJump ? 1 : 2.5 * beatsPerTimeout);
+    queue.inject(crashOf(queue, true), [node], 0);
+    if (allowsClockJump) jump(queue, [node], 2 * beatsPerTimeout);
   },
 };
 
 /**
- * An exchange of several messages loses one of its two ends, and the cluster must still recover.
+ * Isolates a node or the sender of its message, in the middle of their exchange. The cluster must
+ * still recover.
  */
 const interruption: Probe = {
   share: 0.45,
   chance: [0.02, 0.2],
-  endsAfter: 3 * timeout,
+  endsAfter: 3 * beatsPerTimeout,
   isPossible: canPartition,
   applies: ({ clients }) => clients.updates > 4,
-  make({ plan }, node, sender = node) {
-    plan.healAll();
-    partition(plan, { shape: 'isolate', direction: 'both' }, [plan.dice.pick([node, sender])]);
+  make({ queue }, node, sender = node) {
+    queue.healAll();
+    partition(queue, { shape: 'isolate', direction: 'both' }, [queue.rng.pick([node, sender])]);
   },
 };
 
-/** A node lags if it has yet to apply so many entries. */
-const lag = 3;
+/**
+ * A node counts as lagging if it is at least this many entries behind the highest applied index.
+ */
+const laggingEntries = 3;
 
 /**
- * A node that is catching up loses its leader at a step that has stored nothing, such as the first
- * part of a snapshot. Often it returns in a later term.
+ * Isolates a lagging node after a message from its leader that made it store nothing, such as the
+ * first part of a snapshot. The leader often restarts too, so that the node returns in a later
+ * term.
  */
 const interruptedCatchUp: Probe = {
   ...interruption,
@@ -79,74 +100,101 @@ const interruptedCatchUp: Probe = {
   isNarrow: true,
   applies: ({ highestApplied }, { name, applied }, effects, sender) =>
     sender?.role === 'leader' &&
-    applied + lag <= highestApplied &&
+    applied + laggingEntries <= highestApplied &&
     !effects.some(({ type, node }) => type === 'write' && node === name),
-  make({ plan }, node, leader = node) {
-    plan.healAll();
-    partition(plan, { shape: 'isolate', direction: 'both' }, [node]);
-    if (canCrash(plan.world.setup) && plan.dice.chance(0.6))
-      plan.inject(crashOf(plan), [leader], 0);
+  make({ queue }, node, leader = node) {
+    queue.healAll();
+    partition(queue, { shape: 'isolate', direction: 'both' }, [node]);
+    if (canCrash(queue.state.setup) && queue.rng.chance(0.6))
+      queue.inject(crashOf(queue), [leader], 0);
   },
 };
 
 /**
- * A node that has installed a snapshot becomes the leader, without a restart. Most nodes show their
- * state to clients only while they lead.
+ * Gives a node that has installed a snapshot the chance to become the leader, without a restart.
+ * Most implementations show a node's state to clients only while it leads.
  */
 const succession: Probe = {
   share: 0.5,
   chance: [0.3, 1],
   isNarrow: true,
-  endsAfter: timeout,
+  endsAfter: beatsPerTimeout,
   isPossible: (setup) => canPartition(setup) || setup.episode.faults.includes('transfer'),
   applies: (_, { name, role }, effects) =>
     role !== 'leader' && effects.some(({ type, node }) => type === 'snapshot' && node === name),
-  make({ plan }, node, sender = plan.dice.pick(plan.servers)) {
-    plan.healAll();
-    if (plan.allows('transfer')) plan.operate(sender, 'transfer', node);
-    else partition(plan, { shape: 'isolate', direction: 'both' }, [sender]);
+  make({ queue }, node, sender = queue.rng.pick(queue.servers)) {
+    queue.healAll();
+    if (queue.allows('transfer')) queue.operate(sender, 'transfer', node);
+    else partition(queue, { shape: 'isolate', direction: 'both' }, [sender]);
   },
 };
 
 /**
- * A leader that has removed or demoted a voter keeps a minority of the others, and all non-voters.
- * It must commit nothing more, since the majority goes on without it.
+ * Lets a former leader win again as soon as its successor has made it store something, such as a
+ * truncation. Its memory may still hold what it knew in its previous term, which no longer applies.
+ */
+const reelection: Probe = {
+  share: 0.25,
+  shareWithRules: 0.75,
+  chance: [0.5, 1],
+  isNarrow: true,
+  isPossible: (setup) => canPartition(setup) && setup.episode.faults.includes('clock'),
+  applies: (_, { name, role, hasLed }, effects, sender) =>
+    hasLed &&
+    role !== 'leader' &&
+    sender?.role === 'leader' &&
+    effects.some(({ type, node }) => type === 'write' && node === name),
+  make({ queue }, node, successor = node) {
+    queue.healAll();
+    partition(queue, { shape: 'isolate', direction: 'both' }, [successor], 2 * beatsPerTimeout);
+    jump(queue, [node], 2 * beatsPerTimeout);
+  },
+};
+
+/**
+ * Partitions a leader that has just removed or demoted a voter, so that it reaches only the
+ * non-voters and a minority of the voters. It must commit nothing more, because the majority
+ * continues without it.
  */
 const minority: Probe = {
   share: 0.5,
   chance: [0.6, 1],
   isNarrow: true,
-  endsAfter: 5 * timeout,
+  endsAfter: 5 * beatsPerTimeout,
   lag: 6,
   isPossible: (setup) => canPartition(setup) && setup.spares.length > 0,
   applies: ({ membership }, { name, role }, effects) =>
     role === 'leader' &&
     membership.leaving.size > 0 &&
     effects.some((one) => one.type === 'members' && one.node === name && one.members.length > 2),
-  make({ plan, requests }, leader) {
+  make({ queue, requests }, leader) {
     const { members = [] } = leader;
-    const others = plan.nodes.filter((one) => one !== leader && members.includes(one.name));
-    plan.healAll();
+    const others = queue.nodes.filter((one) => one !== leader && members.includes(one.name));
+    queue.healAll();
     partition(
-      plan,
+      queue,
       { shape: 'isolate' },
-      plan.dice.shuffled(others).slice(0, members.length / 2 + 1),
+      queue.rng.shuffled(others).slice(0, members.length / 2 + 1),
     );
-    plan.invoke(leader, requests.update());
+    queue.invoke(leader, requests.update());
   },
 };
 
-/** All nodes restart, so that none can remind another of what it has forgotten. */
+/**
+ * Restarts all nodes at once, so that no running peer can restore the state that a node has failed
+ * to persist.
+ */
 export const blackout: Pick<Probe, 'endsAfter' | 'isPossible' | 'make'> = {
   endsAfter: 0,
   isPossible: canCrash,
-  make: ({ plan }) => plan.inject(crashOf(plan), plan.nodes, 0),
+  make: ({ queue }) => queue.inject(crashOf(queue), queue.nodes, 0),
 };
 
-export const probes: readonly Probe[] = [
+export const probes: Readonly<Record<string, Probe>> = {
   minority,
   succession,
+  reelection,
   interruptedCatchUp,
   recovery,
   interruption,
-];
+};

@@ -1,129 +1,155 @@
 /**
- * The rates of one episode. Each episode draws its own, and omits many moves altogether, because a
- * bug that needs one kind of step is often hidden by another (Groce et al., Swarm Testing, 2012).
- * Times are in beats.
+ * A profile holds the rates with which the adversary makes its random choices in one episode. Each
+ * episode draws its own, and disables many moves (single faults or bursts of requests) and probes
+ * (fixed sequences of faults) altogether, because a bug that needs one kind of step is often hidden
+ * by another (Groce et al., Swarm Testing, 2012).
+ *
+ * `DrawnProfile` describes each rate. Times are in beats, which are tenths of an election timeout,
+ * and a stride is the number of beats by which the time advances at once.
  */
 
-import { Dice } from './dice.ts';
+import type { DrawnProfile } from '../../../system-kind/episode-profile.ts';
 import { canCrash, type Move, moves } from './moves.ts';
 import { fewestTolerant } from './operator.ts';
 import { type Probe, probes } from './probes.ts';
+import { Rng } from './rng.ts';
 import { beatsPerTimeout, type Setup } from './setup.ts';
 
-export interface Profile {
-  /** Decides which signatures have a reaction, and which shapes of message are slow. */
-  readonly key: number;
-  /** Whether the protocol rules check it. */
-  readonly hasRules: boolean;
-  /** The share of signatures that have a reaction. */
-  readonly reactions: number;
-  /** Moves and requests of the operator at random times, per beat. */
-  readonly moveRate: number;
-  readonly operatorRate: number;
-  /** Whether the operator removes and decommissions one node at a time, before the outage. */
-  readonly scalesDown: boolean;
-  /** The chance that clients follow an election or an acknowledged update with another request. */
-  readonly eagerness: number;
-  /**
-   * The chance that a node restarts just after a message. Without a leader, each key has its own
-   * ballots, so those steps matter although they are not rare.
-   */
-  readonly restarts: number;
-  /** The mean time for which a new leader is left alone. With 0, leaders are not deposed. */
-  readonly tenure: number;
-  /** The time that passes at once. */
-  readonly stride: number;
-  /** Whether messages that are due arrive in the order in which they were sent. */
-  readonly isOrdered: boolean;
-  /** The chance that a message waits for the next stride, and that it is lost. */
-  readonly slowness: number;
-  readonly loss: number;
-  /** The share of the shapes whose messages may be delayed for long, and the chance that one is. */
-  readonly slowShapes: number;
-  readonly slowShare: number;
-  /** The chance that a message arrives when the partition that blocked it ends. */
-  readonly flush: number;
-  /** The chance that an input waits for the node's next one. */
-  readonly batching: number;
-  /** The longest time that a write takes. */
-  readonly syncBeats: number;
-  /** The moves of this episode, each with the sum of the weights up to it. */
+type FieldsWithNames = 'moves' | 'depositions' | 'leftovers' | 'probes';
+
+/** A drawn profile in which the names of moves and probes are replaced by their definitions. */
+export interface Profile extends Omit<DrawnProfile, FieldsWithNames> {
+  /** The enabled moves. `upTo` is the sum of the weights of a move and of all moves before it. */
   readonly moves: readonly { readonly move: Move; readonly upTo: number }[];
-  /** The moves by which leaders are deposed. */
+  /** The moves with which the adversary deposes a leader. */
   readonly depositions: readonly Move[];
-  /** Moves at a leader that has just been deposed, which leave it with uncommitted work. */
+  /** The moves that may give a leader something to replicate just as it is deposed. */
   readonly leftovers: readonly Move[];
-  /** Its probes, each with its chance at a rare step. */
   readonly probes: readonly { readonly probe: Probe; readonly chance: number }[];
-  /** Whether a calm phase checks liveness at the end, even if no probe asks for one. */
-  readonly endsCalm: boolean;
 }
 
-/** The protocol rules cost more than all the rest of an episode. */
+/**
+ * The share of episodes that check the protocol rules. That check costs more than the rest of an
+ * episode.
+ */
 const rulesShare = 1 / 3;
 
-/** Of these kinds, one makes delays a part of the test. */
-const delaying = ['partition', 'slow-link', 'loss', 'flapping', 'bandwidth'];
+/** Messages are delayed at random only if the episode allows one of these kinds of fault. */
+const delayingFaults = ['partition', 'slow-link', 'loss', 'flapping', 'bandwidth'];
 
-function drawMoves(dice: Dice, setup: Setup): Pick<Profile, 'moves' | 'depositions' | 'leftovers'> {
-  const possible = Object.values(moves).filter((move) => move.isPossible(setup));
-  const drawn = possible.filter(({ share = 0.6 }) => dice.chance(share));
-  const faults = possible.filter(({ isFault }) => isFault);
-  if (faults.length > 0 && !drawn.some(({ isFault }) => isFault)) drawn.push(dice.pick(faults));
-  const deposing = possible.flatMap((move) => Array<Move>(move.deposes ?? 0).fill(move));
-  let upTo = 0;
-  const weighted = drawn.map((move) => {
-    upTo += move.weight * dice.between(0.2, 5);
-    return { move, upTo };
-  });
+/** Returns which of a profile's rates may be above zero with the episode's kinds of fault. */
+function allowedIn(setup: Setup) {
+  const { faults, outage } = setup.episode;
+  const delays = faults.some((kind) => delayingFaults.includes(kind));
   return {
-    moves: weighted,
-    depositions: deposing.length > 0 ? [dice.pick(deposing), dice.pick(deposing)] : [],
-    leftovers: possible.filter(({ isWork }) => isWork && dice.chance(0.5)),
+    delays,
+    // A long stride acts like a pause of all nodes.
+    strides: delays || faults.includes('pause') ? [1, 2, 3, 4, 6] : [1, 2],
+    operates: faults.includes('transfer') || setup.spares.length > 0,
+    scalesDown:
+      faults.includes('membership') && setup.nodes.length > fewestTolerant && outage !== undefined,
+    restarts: setup.isLeaderless && canCrash(setup),
   };
 }
 
-/** Of the probes that apply to many steps, an episode has only one. */
-function drawProbes(dice: Dice, setup: Setup, hasRules: boolean): Profile['probes'] {
-  const drawn = probes.filter(
-    (one) => one.isPossible(setup) && dice.chance((hasRules && one.shareWithRules) || one.share),
+function drawMoves(rng: Rng, setup: Setup): Omit<Pick<DrawnProfile, FieldsWithNames>, 'probes'> {
+  const possible = Object.entries(moves)
+    .filter(([, move]) => move.isPossible(setup))
+    .map(([name, move]) => ({ name, move }));
+  const drawn = possible.filter(({ move }) => rng.chance(move.share ?? 0.6));
+  const faults = possible.filter(({ move }) => move.isFault);
+  if (faults.length > 0 && !drawn.some(({ move }) => move.isFault)) drawn.push(rng.pick(faults));
+  const deposing = possible.flatMap(({ name, move }) =>
+    Array<string>(move.deposes ?? 0).fill(name),
   );
-  const broad = drawn.find(({ isNarrow }) => !isNarrow);
-  return drawn
-    .filter((probe) => probe.isNarrow || probe === broad)
-    .map((probe) => ({ probe, chance: dice.between(...probe.chance) }));
+  return {
+    moves: Object.fromEntries(
+      drawn.map(({ name, move }) => [name, move.weight * rng.between(0.2, 5)]),
+    ),
+    depositions: deposing.length > 0 ? [rng.pick(deposing), rng.pick(deposing)] : [],
+    leftovers: possible.flatMap(({ name, move }) => (move.isWork && rng.chance(0.5) ? name : [])),
+  };
 }
 
-export function drawProfile(setup: Setup, key: number): Profile {
-  const dice = new Dice(key);
-  const { faults, links, outage } = setup.episode;
-  const delays = Number(faults.some((kind) => delaying.includes(kind)));
-  // A long stride is like a pause of all nodes.
-  const stride = dice.pick(delays || faults.includes('pause') ? [1, 2, 3, 4, 6] : [1, 2]);
-  const operates = faults.includes('transfer') || setup.spares.length > 0;
-  const canScaleDown = faults.includes('membership') && setup.nodes.length > fewestTolerant;
-  const hasRules = dice.chance(rulesShare);
+/** Draws the enabled probes. At most one of them is a probe that applies to many steps. */
+function drawProbes(rng: Rng, setup: Setup, hasRules: boolean): DrawnProfile['probes'] {
+  const drawn = Object.entries(probes).filter(
+    ([, one]) => one.isPossible(setup) && rng.chance((hasRules && one.shareWithRules) || one.share),
+  );
+  const [, broadProbe] = drawn.find(([, { isNarrow }]) => !isNarrow) ?? [];
+  return Object.fromEntries(
+    drawn
+      .filter(([, probe]) => probe.isNarrow || probe === broadProbe)
+      .map(([name, probe]) => [name, rng.between(...probe.chance)]),
+  );
+}
+
+/** Draws a profile if `key` is a seed. If `key` is a stored profile, returns it unchanged. */
+export function drawProfile(setup: Setup, key: number | DrawnProfile): DrawnProfile {
+  if (typeof key !== 'number') return key;
+  const rng = new Rng(key);
+  const { faults, links } = setup.episode;
+  const allowed = allowedIn(setup);
+  const delays = Number(allowed.delays);
+  const stride = rng.pick(allowed.strides);
+  const hasRules = rng.chance(rulesShare);
   return {
     key,
     hasRules,
-    reactions: dice.between(0.05, 0.5),
-    moveRate: dice.between(0.2, 2) / beatsPerTimeout,
-    operatorRate: dice.sometimes(operates ? 0.8 : 0, 0.2, 3) / beatsPerTimeout,
-    scalesDown: canScaleDown && outage !== undefined && dice.chance(0.7),
-    eagerness: dice.sometimes(0.7, 0.3, 0.85),
-    restarts: dice.sometimes(setup.isLeaderless && canCrash(setup) ? 0.4 : 0, 0.05, 0.4),
-    tenure: dice.sometimes(setup.isLeaderless ? 0 : 0.7, 2, 20),
+    reactions: rng.between(0.05, 0.5),
+    moveRate: rng.between(0.2, 2) / beatsPerTimeout,
+    operatorRate: rng.sometimes(allowed.operates ? 0.8 : 0, 0.2, 3) / beatsPerTimeout,
+    scalesDown: allowed.scalesDown && rng.chance(0.7),
+    eagerness: rng.sometimes(0.7, 0.3, 0.85),
+    restarts: rng.sometimes(allowed.restarts ? 0.4 : 0, 0.05, 0.4),
+    tenure: rng.sometimes(setup.isLeaderless ? 0 : 0.7, 2, 20),
     stride,
-    isOrdered: links !== 'datagram' || dice.chance(0.4),
-    slowness: (0.7 * dice.sometimes(0.6 * delays, 0.1, 0.9)) / stride,
-    loss: dice.sometimes(links === 'datagram' ? 0.3 : 0, 0.01, 0.2),
-    slowShapes: dice.sometimes(0.6 * delays, 0.1, 0.5),
-    slowShare: dice.between(0.1, 0.7),
-    flush: dice.sometimes(0.5, 0.1, 1),
-    batching: dice.sometimes(0.3, 0.2, 0.9),
-    syncBeats: dice.sometimes(faults.length > 0 ? 0.5 : 0, 1, 20),
-    ...drawMoves(dice, setup),
-    probes: drawProbes(dice, setup, hasRules),
-    endsCalm: dice.chance(0.4),
+    isOrdered: links !== 'datagram' || rng.chance(0.4),
+    slowness: (0.7 * rng.sometimes(0.6 * delays, 0.1, 0.9)) / stride,
+    loss: rng.sometimes(links === 'datagram' ? 0.3 : 0, 0.01, 0.2),
+    slowShapes: rng.sometimes(0.6 * delays, 0.1, 0.5),
+    slowShare: rng.between(0.1, 0.7),
+    flush: rng.sometimes(0.5, 0.1, 1),
+    batching: rng.sometimes(0.3, 0.2, 0.9),
+    syncBeats: rng.sometimes(faults.length > 0 ? 0.5 : 0, 1, 20),
+    ...drawMoves(rng, setup),
+    probes: drawProbes(rng, setup, hasRules),
+    endsCalm: rng.chance(0.4),
+  };
+}
+
+/**
+ * Returns the profile of an episode, from its seed or its stored values. A system may have changed
+ * since those were stored, so whatever its episodes no longer allow is disabled.
+ */
+export function profileOf(setup: Setup, given: number | DrawnProfile): Profile {
+  const drawn = drawProfile(setup, given);
+  const allowed = allowedIn(setup);
+  const possible = <T extends Move | Probe>(
+    all: Readonly<Record<string, T>>,
+    name: string,
+  ): T[] => {
+    const one = Object.hasOwn(all, name) ? all[name] : undefined;
+    return one?.isPossible(setup) ? [one] : [];
+  };
+  let upTo = 0;
+  return {
+    ...drawn,
+    ...(!allowed.delays && { slowness: 0, slowShapes: 0 }),
+    ...(!allowed.operates && { operatorRate: 0 }),
+    ...(!allowed.restarts && { restarts: 0 }),
+    scalesDown: drawn.scalesDown && allowed.scalesDown,
+    stride: Math.min(drawn.stride, Math.max(...allowed.strides)),
+    moves: Object.entries(drawn.moves).flatMap(([name, weight]) =>
+      possible(moves, name).map((move) => {
+        upTo += weight;
+        return { move, upTo };
+      }),
+    ),
+    depositions: drawn.depositions.flatMap((name) => possible(moves, name)),
+    leftovers: drawn.leftovers.flatMap((name) => possible(moves, name)),
+    probes: Object.entries(drawn.probes).flatMap(([name, chance]) =>
+      possible(probes, name).map((probe) => ({ probe, chance })),
+    ),
   };
 }

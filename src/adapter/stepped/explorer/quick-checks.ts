@@ -1,45 +1,50 @@
 /**
- * The checks of the episodes in a search. They raise a suspicion, and never give a verdict: the
- * episode then runs again as a test, with the real checkers.
+ * The cheap checks that run during the episodes of a search: no crash, one leader per term, one
+ * entry per index, entries applied in order, and no anomaly in the clients' history. They never
+ * give a verdict: an episode that fails one runs again as a test, with the real checkers.
  */
 
 import type { Completion } from '#packages/core/history/operation';
 import type { Effect } from '../contract.ts';
 import type { ClientOperation } from './clients.ts';
-import type { WorldNode } from './node.ts';
+import type { EpisodeNode } from './node.ts';
+import type { Observer } from './observer.ts';
 import { type KeyCheck, keyCheckOf } from './quick-history.ts';
-import type { Witness } from './witness.ts';
 
-export class QuickChecks implements Witness {
-  /** Names the kind of the first failure. */
+export class QuickChecks implements Observer {
+  /** The kind of the first failure, or undefined if there has been none. */
   suspicion: string | undefined;
   readonly #workload: string;
-  readonly #seeksHarm: boolean;
+  readonly #isContinuation: boolean;
   readonly #keys = new Map<string, KeyCheck>();
   readonly #invoked = new Map<number, unknown>();
-  readonly #leaders = new Map<number, WorldNode>();
+  readonly #leaders = new Map<number, EpisodeNode>();
   readonly #applied = new Map<number, string>();
   #time = 0;
 
-  /** `seeksHarm`: whether the episode continues from a lead, and so must not rely on a mapping. */
-  constructor(workload: string, seeksHarm: boolean) {
+  /**
+   * `isContinuation` says that the episode tries to turn an earlier violation of a protocol rule
+   * into harm. Roles that were inferred from messages are then ignored, because a wrong inference
+   * may be what caused that violation.
+   */
+  constructor(workload: string, isContinuation: boolean) {
     this.#workload = workload;
-    this.#seeksHarm = seeksHarm;
+    this.#isContinuation = isContinuation;
   }
 
   suspect(name: string): void {
     this.suspicion ??= name;
   }
 
-  effect(node: WorldNode, effect: Effect): void {
+  effect(node: EpisodeNode, effect: Effect): void {
     if (effect.type === 'panic') this.suspect('crash');
     else if (effect.type === 'snapshot' && effect.foreign) this.suspect('order');
     else if (effect.type === 'role' && effect.role === 'leader') {
-      if (effect.isFromMessage && this.#seeksHarm) return;
-      if (!agrees(this.#leaders, effect.term, node)) this.suspect('leaders');
+      if (effect.isFromMessage && this.#isContinuation) return;
+      if (!matchesFirstValue(this.#leaders, effect.term, node)) this.suspect('leaders');
     } else if (effect.type === 'apply') {
       if ((effect.expected ?? effect.index) !== effect.index) this.suspect('order');
-      if (!agrees(this.#applied, effect.index, effect.value)) this.suspect('entries');
+      if (!matchesFirstValue(this.#applied, effect.index, effect.value)) this.suspect('entries');
     }
   }
 
@@ -56,7 +61,8 @@ export class QuickChecks implements Witness {
   }
 }
 
-function agrees<Value>(first: Map<number, Value>, key: number, value: Value): boolean {
+/** Remembers the first value of each key, and returns whether `value` equals it. */
+function matchesFirstValue<Value>(first: Map<number, Value>, key: number, value: Value): boolean {
   const known = first.get(key);
   if (known === undefined) first.set(key, value);
   return known === undefined || known === value;

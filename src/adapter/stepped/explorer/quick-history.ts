@@ -1,29 +1,35 @@
 /**
- * Checks what clients see while an episode runs. Each update of a key has a value of its own, so no
- * search is needed. These checks miss some anomalies, and only decide which episode becomes a test.
- * Times count the invocations and completions.
+ * Checks the clients' history while an episode runs. Each update of a key has a unique value, so no
+ * search for a linearization is needed. These checks miss some anomalies, and only decide which
+ * episode becomes a test. Times are logical: they count invocations and completions.
  */
 
 import type { Completion, Invocation } from '#packages/core/history/operation';
 
-/** Takes the operations of one key. */
+/** Checks the operations of one key. */
 export interface KeyCheck {
-  /** Returns what `complete` needs to know of the invocation. */
+  /** Notes an invocation, and returns a token, which `complete` must get as `invoked`. */
   invoke(op: Invocation, time: number): unknown;
-  /** Returns whether the key's history has an anomaly. */
+  /** Notes a completion, and returns whether the key's history now has an anomaly. */
   complete(op: Invocation, invoked: unknown, completion: Completion, time: number): boolean;
 }
 
 interface Version {
   readonly value: unknown;
   readonly invoked: number;
-  /** When it had certainly taken effect, and the latest invocation that saw it. */
+  /**
+   * `known` is the earliest time by which the write had certainly taken effect. `seen` is the
+   * latest invocation time of an operation that wrote or observed the value.
+   */
   known: number;
   seen: number;
   hasFailed: boolean;
 }
 
-/** Two values cannot each precede the other (Gibbons and Korach, Testing Shared Memories, 1997). */
+/**
+ * Checks a register. Its history has an anomaly if two values must each precede the other (Gibbons
+ * and Korach, Testing Shared Memories, 1997).
+ */
 class Register implements KeyCheck {
   readonly #versions: Version[] = [
     { value: null, invoked: 0, known: 0, seen: -1, hasFailed: false },
@@ -53,13 +59,18 @@ class Register implements KeyCheck {
     return op.f === 'cas' && !this.#observe((op.value as unknown[])[0], version.invoked, time);
   }
 
+  /**
+   * Returns whether another write followed this version, and had taken effect before the time `at`.
+   */
   #isOverwritten(version: Version, at: number): boolean {
     return this.#versions.some(
       (one) => one !== version && one.known < at && version.known < one.seen,
     );
   }
 
-  /** Returns whether an operation that was invoked at that time may have seen the value. */
+  /**
+   * Notes that an operation which began at `invoked` saw `value`. Returns whether that is legal.
+   */
   #observe(value: unknown, invoked: number, time: number): boolean {
     const possible = this.#versions.filter(
       (one) => one.value === value && !one.hasFailed && !this.#isOverwritten(one, invoked),
@@ -73,12 +84,15 @@ class Register implements KeyCheck {
   }
 }
 
-/** A counter whose increments are powers of two, or a set of the numbers from 1: a set of bits. */
-class Growing implements KeyCheck {
+/**
+ * Checks a counter whose increments are distinct powers of two, or a set of the numbers from 1.
+ * Either is represented as a bit mask with one bit per update.
+ */
+class GrowOnly implements KeyCheck {
   readonly #isSet: boolean;
   #invoked = 0;
   #failed = 0;
-  /** What has been acknowledged or read. */
+  /** The bits of the updates that have been acknowledged or read. */
   #known = 0;
 
   constructor(isSet: boolean) {
@@ -110,6 +124,7 @@ class Growing implements KeyCheck {
   }
 }
 
+/** Checks single-decree consensus: all operations must return the same, proposed value. */
 class Decree implements KeyCheck {
   readonly #proposed = new Set<unknown>();
   #chosen: unknown;
@@ -127,5 +142,5 @@ class Decree implements KeyCheck {
 
 export function keyCheckOf(workload: string): KeyCheck {
   if (workload === 'register') return new Register();
-  return workload === 'consensus' ? new Decree() : new Growing(workload === 'set-full');
+  return workload === 'consensus' ? new Decree() : new GrowOnly(workload === 'set-full');
 }

@@ -1,58 +1,74 @@
 /**
- * The operator replaces one machine: it removes the node, stops it, and adds an empty one under the
- * same name. Messages of the old machine then arrive late.
+ * Plans the replacement of one machine. The operator removes the node, stops it, and adds an empty
+ * machine under the same name. Messages that the old machine sent then arrive late.
+ *
+ * The adversary calls `advance` whenever time passes, and `follow` after each action.
  */
 
-import type { Means } from './moves.ts';
-import type { Message, WorldNode } from './node.ts';
+import type { MoveContext } from './moves.ts';
+import type { EpisodeNode, Message } from './node.ts';
 import { decommission } from './operator.ts';
 import { beatsPerTimeout } from './setup.ts';
 
-/** In election timeouts: a request is sent again after `retry`, and faults wait at most `calm`. */
-const patience = { retry: 2, calm: 12 };
+/**
+ * Times in election timeouts. A request is sent again after `retry`, and the adversary's moves are
+ * postponed until `faultFree` at the latest.
+ */
+const operatorTimeouts = { retry: 2, faultFree: 12 };
 
-/** Of each link. Earlier messages mostly belong to an earlier term. */
+/**
+ * How many of the old machine's last messages on each link may arrive late. Earlier ones mostly
+ * belong to an earlier term.
+ */
 const recentMessages = 8;
 
 export class Replacement {
-  readonly #means: Means;
-  /** A leader keeps its view of the old machine only within its term, so faults often wait. */
-  readonly #isUndisturbed: boolean;
-  #target: WorldNode | undefined;
+  readonly #context: MoveContext;
+  /**
+   * Whether the adversary's moves wait for the replacement. They often do, because a fault may
+   * cause an election, which discards what the leader remembers of the old machine.
+   */
+  readonly #runsWithoutFaults: boolean;
+  #target: EpisodeNode | undefined;
   #retryAtMs = 0;
-  /** The last messages of the old machine. Undefined until the new one is asked to join. */
-  #old: readonly Message[] | undefined;
+  /** The old machine's last messages. It is undefined until the new machine is asked to join. */
+  #oldMessages: readonly Message[] | undefined;
   #isOver = false;
 
-  constructor(means: Means) {
-    this.#means = means;
-    this.#isUndisturbed = means.plan.dice.chance(0.6);
+  constructor(context: MoveContext) {
+    this.#context = context;
+    this.#runsWithoutFaults = context.queue.rng.chance(0.6);
   }
 
-  get needsCalm(): boolean {
-    const { elapsedMs, setup } = this.#means.plan.world;
+  get postponesMoves(): boolean {
+    const { elapsedMs, setup } = this.#context.queue.state;
     return (
-      this.#isUndisturbed && !this.#isOver && elapsedMs < patience.calm * setup.electionTimeoutMs
+      this.#runsWithoutFaults &&
+      !this.#isOver &&
+      elapsedMs < operatorTimeouts.faultFree * setup.electionTimeoutMs
     );
   }
 
   /** Plans the operator's next step, if that is due. */
   advance(): void {
-    const { plan, requests } = this.#means;
-    const { clients, latestLeader: leader, membership } = plan.world;
+    const { queue, requests } = this.#context;
+    const { clients, latestLeader: leader, membership } = queue.state;
     if (this.#isOver || leader?.role !== 'leader' || clients.updates === 0) return;
-    this.#target ??= plan.dice.pick(plan.nodes);
+    this.#target ??= queue.rng.pick(queue.nodes);
     const target = this.#target;
     if (target.wasReplaced) this.#request(leader, 'add-member', target);
     else if (!target.isDecommissioned) {
-      if (!decommission(plan)) this.#request(leader, 'remove-member', target);
+      if (!decommission(queue)) this.#request(leader, 'remove-member', target);
     } else if (membership.allows('add-member', target)) this.#add(leader, target);
-    else plan.invoke(leader, requests.update());
+    else queue.invoke(leader, requests.update());
   }
 
-  /** Returns true once, when a leader counts the new machine. Its old messages then arrive. */
+  /**
+   * Delivers the old machine's messages as soon as a leader counts the new machine as a member.
+   * Returns true on that one call.
+   */
   follow(): boolean {
-    const { latestLeader: leader } = this.#means.plan.world;
+    const { latestLeader: leader } = this.#context.queue.state;
     const target = this.#target;
     if (this.#isOver || !target?.wasReplaced || !leader?.members?.includes(target.name))
       return false;
@@ -61,30 +77,31 @@ export class Replacement {
     return true;
   }
 
-  #request(leader: WorldNode, f: 'add-member' | 'remove-member', target: WorldNode): void {
-    const { plan } = this.#means;
-    const { elapsedMs } = plan.world;
+  #request(leader: EpisodeNode, f: 'add-member' | 'remove-member', target: EpisodeNode): void {
+    const { queue } = this.#context;
+    const { elapsedMs } = queue.state;
     if (elapsedMs < this.#retryAtMs) return;
-    this.#retryAtMs = elapsedMs + patience.retry * beatsPerTimeout * plan.beatMs;
-    plan.operate(leader, f, target);
+    this.#retryAtMs = elapsedMs + operatorTimeouts.retry * beatsPerTimeout * queue.beatMs;
+    queue.operate(leader, f, target);
   }
 
-  #add(leader: WorldNode, target: WorldNode): void {
-    const { plan } = this.#means;
-    const { links, nodes } = plan.world;
-    this.#old = nodes.flatMap((to) =>
+  #add(leader: EpisodeNode, target: EpisodeNode): void {
+    const { queue } = this.#context;
+    const { links, nodes } = queue.state;
+    this.#oldMessages = nodes.flatMap((to) =>
       to === target ? [] : links.of(target, to).messages.slice(-recentMessages),
     );
     this.#retryAtMs = 0;
     this.#request(leader, 'add-member', target);
-    // A leader may replicate to a node before it counts that as a voter.
-    if (plan.dice.chance(0.5)) this.#redeliver(leader);
+    // The old messages may also arrive now, since a leader may replicate to a node before it counts
+    // that node as a voter.
+    if (queue.rng.chance(0.5)) this.#redeliver(leader);
   }
 
-  #redeliver(leader: WorldNode): void {
-    const { plan } = this.#means;
-    const share = plan.dice.pick([0.2, 0.5, 1]);
-    for (const message of this.#old ?? [])
-      if (plan.dice.chance(message.to === leader ? share : share / 4)) plan.deliver(message);
+  #redeliver(leader: EpisodeNode): void {
+    const { queue } = this.#context;
+    const share = queue.rng.pick([0.2, 0.5, 1]);
+    for (const message of this.#oldMessages ?? [])
+      if (queue.rng.chance(message.to === leader ? share : share / 4)) queue.deliver(message);
   }
 }

@@ -1,244 +1,291 @@
 /**
- * The adversary's moves against a program's own clients. Each makes a client repeat a request that
- * a node has executed, or may still execute, and changes the cluster between the two attempts.
+ * Injects faults between the nodes of an episode and the clients that the program implements
+ * itself. Each move makes a client repeat a request that a node has executed or may still execute,
+ * and can change the cluster between the two attempts. That exposes requests that are applied
+ * twice.
  *
- * A move is a generator, which waits at each `yield` for the next action.
+ * A move is a `Script`: a generator that pauses at each `yield` until the planned actions have run.
+ * Durations are in beats, which are tenths of an election timeout.
  */
 
 import type { Action } from '../../../system-kind/episode.ts';
-import { ClientMail } from './client-mail.ts';
-import type { Dice } from './dice.ts';
-import { canCrash, canPartition, crashOf, type Means, partition } from './moves.ts';
-import type { Message, WorldClient, WorldNode } from './node.ts';
+import { ClientMessages } from './client-messages.ts';
+import { canCrash, canPartition, crashOf, type MoveContext, partition } from './moves.ts';
+import type { EpisodeClient, EpisodeNode, Message } from './node.ts';
 import type { OwnClients } from './own-clients.ts';
 import { readOf } from './requests.ts';
-import { beatsPerTimeout as timeout } from './setup.ts';
-import type { World } from './world.ts';
+import type { Rng } from './rng.ts';
+import { beatsPerTimeout } from './setup.ts';
+import type { EpisodeState } from './state.ts';
 
 type Script = Generator<void, void>;
 
-/** The rates of one episode. */
-function drawRates(dice: Dice, { setup }: World) {
+/** Draws the rates of these moves for one episode. */
+function drawRates(rng: Rng, { setup }: EpisodeState) {
   const { links, faults } = setup.episode;
-  const loses = Number(links !== 'reliable' || faults.includes('client-cut'));
+  // This factor is 0 if the episode may not lose or delay the clients' messages, and 1 otherwise.
+  const lossFactor = Number(links !== 'reliable' || faults.includes('client-cut'));
   return {
-    /** The chances for a reply of a node that serves, and for a request to one. */
-    lostReplies: dice.sometimes(0.75 * loses, 0.05, 0.5),
-    lateRequests: dice.sometimes(0.5 * loses, 0.05, 0.4),
-    /** The chance that any message is lost, or waits for some beats. */
-    loss: dice.sometimes(0.3 * loses, 0.01, 0.1),
-    slowness: dice.sometimes(0.5 * loses, 0.02, 0.3),
+    /** The chances that a serving node's reply is lost, and that a request to one arrives late. */
+    lostReplies: rng.sometimes(0.75 * lossFactor, 0.05, 0.5),
+    lateRequests: rng.sometimes(0.5 * lossFactor, 0.05, 0.4),
+    /** The chances that any message is lost, and that it is delayed by some beats. */
+    loss: rng.sometimes(0.3 * lossFactor, 0.01, 0.1),
+    slowness: rng.sometimes(0.5 * lossFactor, 0.02, 0.3),
     /** The chance that the cluster changes before a lost reply's request is repeated. */
-    changes: dice.sometimes(0.7, 0.2, 1),
-    /** Faults of the clients themselves, per beat. */
-    faults: dice.sometimes(0.4 * Number(faults.length > 0), 0.05, 0.5) / timeout,
+    clusterChanges: rng.sometimes(0.7, 0.2, 1),
+    /** The expected number of crashes, pauses and clock jumps of clients per beat. */
+    faults: rng.sometimes(0.4 * Number(faults.length > 0), 0.05, 0.5) / beatsPerTimeout,
     /** Whether a new leader is left alone until a client has found it. */
-    isPatient: dice.chance(0.8),
+    sparesNewLeader: rng.chance(0.8),
   };
 }
 
 export class Retries {
-  readonly #means: Means;
-  readonly #world: World;
+  readonly #context: MoveContext;
+  readonly #state: EpisodeState;
   readonly #own: OwnClients;
-  readonly #dice: Dice;
-  readonly #mail: ClientMail;
+  readonly #rng: Rng;
+  readonly #messages: ClientMessages;
   readonly #rates: ReturnType<typeof drawRates>;
   #scripts: Script[] = [];
-  /** Clients that are about to lose a reply, each with what happens before they try again. */
-  readonly #marked = new Map<WorldNode, () => Script>();
-  /** Whether a move is changing the cluster. Others would undo that. */
-  #isChanging = false;
-  #election = { count: 0, updates: 0, atMs: 0 };
+  /**
+   * The clients that will lose their next reply, each with the script that runs before it retries.
+   */
+  readonly #losesNextReply = new Map<EpisodeNode, () => Script>();
+  /**
+   * Whether a move is changing the cluster. Other moves wait meanwhile, since they would undo that.
+   */
+  #isChangingCluster = false;
+  /** The numbers of elections and of successful updates at the latest election, and its time. */
+  #lastElection = { count: 0, updates: 0, atMs: 0 };
 
-  constructor(means: Means, own: OwnClients) {
-    const { world, dice } = means.plan;
-    this.#means = means;
-    this.#world = world;
+  constructor(context: MoveContext, own: OwnClients) {
+    const { state, rng } = context.queue;
+    this.#context = context;
+    this.#state = state;
     this.#own = own;
-    this.#dice = dice;
-    this.#mail = new ClientMail(means.plan, own);
-    this.#rates = drawRates(dice, world);
+    this.#rng = rng;
+    this.#messages = new ClientMessages(context.queue, own);
+    this.#rates = drawRates(rng, state);
   }
 
-  /** Whether the adversary's other moves should wait, because no client has found the leader. */
-  get needsCalm(): boolean {
-    const { clients, elapsedMs, setup } = this.#world;
-    const { updates, atMs } = this.#election;
-    const isNew = clients.updates === updates && elapsedMs < atMs + 3 * setup.electionTimeoutMs;
-    return this.#isChanging || (this.#rates.isPatient && isNew);
+  /**
+   * Whether the adversary's other moves should wait, because a move here is changing the cluster or
+   * no client has found the new leader yet.
+   */
+  get postponesMoves(): boolean {
+    const { clients, elapsedMs, setup } = this.#state;
+    const { updates, atMs } = this.#lastElection;
+    const isLeaderUndiscovered =
+      clients.updates === updates && elapsedMs < atMs + 3 * setup.electionTimeoutMs;
+    return this.#isChangingCluster || (this.#rates.sparesNewLeader && isLeaderUndiscovered);
   }
 
-  /** Whether only a client has had an input, to which the adversary has no reaction. */
+  /**
+   * Returns whether the action gives an input only to a client. The adversary ignores such steps.
+   */
   isAtClient(action: Action): boolean {
     return 'client' in action || ('node' in action && this.#own.named(action.node) !== undefined);
   }
 
-  /** Plans the next message of a client, or its loss. Returns whether there is one. */
+  /** Plans the next delivery or disconnection of a client. Returns false if none is due. */
   planNext(): boolean {
-    return this.#mail.planNext();
+    return this.#messages.planNext();
   }
 
-  /** Call it after each action. Unless `isHostile`, no move begins. */
-  follow(action: Action | undefined, isHostile: boolean): void {
-    const { elections, clients, elapsedMs } = this.#world;
-    if (elections > this.#election.count)
-      this.#election = { count: elections, updates: clients.updates, atMs: elapsedMs };
+  /**
+   * Takes the clients' new messages, and advances the running scripts. Call it after each action. A
+   * new move begins only if `allowsMoves` is true.
+   */
+  follow(action: Action | undefined, allowsMoves: boolean): void {
+    const { elections, clients, elapsedMs } = this.#state;
+    if (elections > this.#lastElection.count)
+      this.#lastElection = { count: elections, updates: clients.updates, atMs: elapsedMs };
     for (const message of this.#own.outbox.splice(0)) {
-      if (!isHostile || !this.#intercepts(message)) this.#mail.post(message);
+      if (!allowsMoves || !this.#intercepts(message)) this.#messages.post(message);
     }
-    if (isHostile && action?.do === 'time') this.#disturb(action.ms / this.#means.plan.beatMs);
-    // A script must see the effects of the actions that it has planned.
-    if (this.#means.plan.length === 0 && this.#scripts.length > 0)
+    if (allowsMoves && action?.do === 'time')
+      this.#disturbClients(action.ms / this.#context.queue.beatMs);
+    // Scripts resume only when the queue is empty, so that they see the effects of their actions.
+    if (this.#context.queue.length === 0 && this.#scripts.length > 0)
       this.#scripts = this.#scripts.filter((script) => !script.next().done);
   }
 
-  /** Returns whether a move has taken the message. */
+  /**
+   * Starts a move for the message, if one is drawn. Returns whether a move now controls the
+   * message.
+   */
   #intercepts(message: Message): boolean {
     const script = this.#scriptFor(message);
     if (script && !script.next().done) this.#scripts.push(script);
     return script !== undefined;
   }
 
+  /** Draws the move that loses or delays the message. Returns undefined to deliver it normally. */
   #scriptFor(message: Message): Script | undefined {
-    const dice = this.#dice;
-    const { lostReplies, lateRequests, loss, slowness, changes } = this.#rates;
+    const rng = this.#rng;
+    const { lostReplies, lateRequests, loss, slowness, clusterChanges } = this.#rates;
     const { client, node } = this.#own.links.between(message.from, message.to);
-    const isServing = node.role === 'leader' || this.#world.setup.isLeaderless;
+    const isServing = node.role === 'leader' || this.#state.setup.isLeaderless;
     const { call } = client;
     if (isServing && call && message.to === client) {
-      const isWorthwhile = call.request.f !== 'read' && !this.#isChanging && dice.chance(changes);
-      const between = this.#marked.get(client) ?? (isWorthwhile ? () => this.#change() : undefined);
-      if (this.#marked.delete(client) || dice.chance(lostReplies))
+      const changesCluster =
+        call.request.f !== 'read' && !this.#isChangingCluster && rng.chance(clusterChanges);
+      const between =
+        this.#losesNextReply.get(client) ??
+        (changesCluster ? () => this.#changeCluster() : undefined);
+      if (this.#losesNextReply.delete(client) || rng.chance(lostReplies))
         return this.#loseReply(client, node, between);
-    } else if (isServing && call && !this.#marked.has(client) && dice.chance(lateRequests))
+    } else if (isServing && call && !this.#losesNextReply.has(client) && rng.chance(lateRequests))
       return this.#delayRequest(client, message);
-    if (dice.chance(loss)) return this.#lose(client, node);
-    return dice.chance(slowness) ? this.#delay(message, dice.between(1, 2 * timeout)) : undefined;
+    if (rng.chance(loss)) return this.#lose(client, node);
+    return rng.chance(slowness)
+      ? this.#delay(message, rng.between(1, 2 * beatsPerTimeout))
+      : undefined;
   }
 
-  *#until(isDone: () => boolean, beats: number): Script {
-    const untilMs = this.#world.elapsedMs + beats * this.#means.plan.beatMs;
-    while (!isDone() && this.#world.elapsedMs < untilMs) yield;
+  /** Waits until `isDone` holds, or for at most `beats`. */
+  *#waitUntil(isDone: () => boolean, beats: number): Script {
+    const untilMs = this.#state.elapsedMs + beats * this.#context.queue.beatMs;
+    while (!isDone() && this.#state.elapsedMs < untilMs) yield;
   }
 
   *#delay(message: Message, beats: number): Script {
-    yield* this.#until(() => false, beats);
-    this.#mail.post(message);
+    yield* this.#waitUntil(() => false, beats);
+    this.#messages.post(message);
   }
 
-  /** A connection that has lost a message breaks, as soon as its client runs. */
-  *#lose(client: WorldNode, node: WorldNode): Script {
+  /** Loses a message. Unless it is a datagram, its connection breaks as soon as the client runs. */
+  *#lose(client: EpisodeNode, node: EpisodeNode): Script {
     if (this.#own.network === 'datagram') return;
     while (client.isPaused) yield;
-    this.#means.plan.disconnect(client, node);
+    this.#context.queue.disconnect(client, node);
     yield;
   }
 
-  /** The client's further attempts wait for `between`. A read then shows what they have done. */
-  *#loseReply(client: WorldClient, node: WorldNode, between?: () => Script): Script {
+  /**
+   * Loses a reply, and holds back the client's further attempts until `between` has run. A read
+   * then reveals whether the request took effect twice.
+   */
+  *#loseReply(client: EpisodeClient, node: EpisodeNode, between?: () => Script): Script {
     const { call } = client;
-    if (between) this.#mail.stopped.add(client);
+    if (between) this.#messages.stopped.add(client);
     yield* this.#lose(client, node);
     if (between) yield* between();
-    this.#mail.stopped.delete(client);
-    yield* this.#until(() => client.call !== call, 6 * timeout);
+    this.#messages.stopped.delete(client);
+    yield* this.#waitUntil(() => client.call !== call, 6 * beatsPerTimeout);
     if (call?.request.f !== 'read') yield* this.#read(String(call?.request['key']));
   }
 
   *#read(key: string): Script {
-    yield* this.#until(() => this.#own.idle.length > 0, 2 * timeout);
-    const { plan } = this.#means;
-    plan.invoke(this.#dice.pick(plan.servers), readOf(this.#world, key));
+    yield* this.#waitUntil(() => this.#own.idle.length > 0, 2 * beatsPerTimeout);
+    const { queue } = this.#context;
+    queue.invoke(this.#rng.pick(queue.servers), readOf(this.#state, key));
   }
 
   /**
-   * The request arrives once its client has made another one: at once, after it, or between two of
-   * its attempts. A network of calls keeps it only as long as the client gives up by itself.
+   * Delays a request until its client has begun the next operation. The request then arrives at the
+   * start of that operation, between two of its attempts, or after it. On an `rpc` network, this
+   * works only if the client gives up on the request by itself.
    */
-  *#delayRequest(client: WorldClient, message: Message): Script {
-    const { plan, requests } = this.#means;
+  *#delayRequest(client: EpisodeClient, message: Message): Script {
+    const { queue, requests } = this.#context;
     const { call } = client;
     const { network, links } = this.#own;
-    const isKept = network === 'rpc';
-    if (network === 'datagram' && this.#dice.chance(0.5)) this.#mail.post(message);
-    if (!isKept) yield* this.#lose(client, message.to);
-    yield* this.#until(() => client.call !== call, (isKept ? 2 : 4) * timeout);
+    const keepsConnection = network === 'rpc';
+    // A datagram may also arrive in time, and the late one is then a duplicate.
+    if (network === 'datagram' && this.#rng.chance(0.5)) this.#messages.post(message);
+    if (!keepsConnection) yield* this.#lose(client, message.to);
+    yield* this.#waitUntil(() => client.call !== call, (keepsConnection ? 2 : 4) * beatsPerTimeout);
     let hasArrived = false;
+    // On a connection that still holds the request, it becomes pending again and arrives in its
+    // turn. A datagram, or a request of a lost connection, is delivered at once. An RPC that has
+    // left its connection is gone.
     const arrive = (): void => {
-      const isOnItsWay = links.placeOf(message) >= 0;
-      if (network !== 'datagram' && isOnItsWay) this.#mail.post(message);
-      else if (!isKept && !hasArrived) plan.deliver(message);
+      const isOnItsWay = links.positionInQueue(message) >= 0;
+      if (network !== 'datagram' && isOnItsWay) this.#messages.post(message);
+      else if (!keepsConnection && !hasArrived) queue.deliver(message);
       hasArrived = true;
     };
     if (client.call !== call) {
-      if (!client.call) plan.invoke(client, requests.update());
-      if (this.#dice.chance(0.6)) this.#marked.set(client, () => this.#afterArrival(arrive));
+      if (!client.call) queue.invoke(client, requests.update());
+      if (this.#rng.chance(0.6)) this.#losesNextReply.set(client, () => this.#afterArrival(arrive));
       yield;
       const next = client.call;
-      yield* this.#until(() => hasArrived || client.call !== next, this.#dice.pick([0, 20, 20]));
+      const beats = beatsPerTimeout * this.#rng.pick([0, 2, 2]);
+      yield* this.#waitUntil(() => hasArrived || client.call !== next, beats);
     }
     if (!hasArrived) arrive();
-    yield* this.#until(() => false, 1);
+    yield* this.#waitUntil(() => false, 1);
     yield* this.#read(String(call?.request['key']));
   }
 
   *#afterArrival(arrive: () => void): Script {
     arrive();
-    yield* this.#until(() => false, this.#dice.pick([0, 1, 1]));
+    yield* this.#waitUntil(() => false, this.#rng.pick([0, 1, 1]));
   }
 
-  /** Other clients cause snapshots, and then a node with another past takes over. */
-  *#change(): Script {
-    const { plan } = this.#means;
-    const { setup, latestLeader: leader } = this.#world;
-    const dice = this.#dice;
-    const followers = plan.nodes.filter((node) => node !== leader);
-    const [isolates, crashes] = [canPartition(setup) && followers.length > 0, canCrash(setup)];
-    const isolate = (node: WorldNode, beats?: number): void =>
-      partition(plan, { shape: 'isolate', direction: 'both' }, [node], beats);
-    this.#isChanging = true;
-    plan.healAll();
-    if (dice.chance(0.7)) {
-      if (isolates && dice.chance(0.4)) isolate(dice.pick(followers));
-      yield* this.#updates(Math.round(dice.between(3, 30)));
-      plan.healAll('partition');
-      yield* this.#until(() => false, dice.between(1, timeout));
+  /**
+   * Changes the cluster between two attempts. Other clients write enough to cause snapshots, and
+   * then a restart or a partition brings in a leader with a different history.
+   */
+  *#changeCluster(): Script {
+    const { queue } = this.#context;
+    const { setup, latestLeader: leader } = this.#state;
+    const rng = this.#rng;
+    const followers = queue.nodes.filter((node) => node !== leader);
+    const [mayIsolate, mayCrash] = [canPartition(setup) && followers.length > 0, canCrash(setup)];
+    const isolate = (node: EpisodeNode, beats?: number): void =>
+      partition(queue, { shape: 'isolate', direction: 'both' }, [node], beats);
+    this.#isChangingCluster = true;
+    queue.healAll();
+    if (rng.chance(0.7)) {
+      if (mayIsolate && rng.chance(0.4)) isolate(rng.pick(followers));
+      yield* this.#sendUpdates(Math.round(rng.between(3, 30)));
+      queue.healAll('partition');
+      yield* this.#waitUntil(() => false, rng.between(1, beatsPerTimeout));
     }
-    const { elections } = this.#world;
-    if (crashes && dice.chance(0.6))
-      plan.inject(crashOf(plan), leader && dice.chance(0.4) ? [leader] : plan.nodes, 0);
-    else if (isolates && leader) isolate(leader, 3 * timeout);
-    yield* this.#until(() => this.#world.elections > elections, dice.pick([1, 4, 4]) * timeout);
-    yield* this.#until(() => false, 1);
-    this.#isChanging = false;
+    const { elections } = this.#state;
+    if (mayCrash && rng.chance(0.6))
+      queue.inject(crashOf(queue), leader && rng.chance(0.4) ? [leader] : queue.nodes, 0);
+    else if (mayIsolate && leader) isolate(leader, 3 * beatsPerTimeout);
+    yield* this.#waitUntil(
+      () => this.#state.elections > elections,
+      rng.pick([1, 4, 4]) * beatsPerTimeout,
+    );
+    yield* this.#waitUntil(() => false, 1);
+    this.#isChangingCluster = false;
   }
 
-  *#updates(count: number): Script {
-    const { plan, requests } = this.#means;
+  *#sendUpdates(count: number): Script {
+    const { queue, requests } = this.#context;
     for (let left = count; left > 0; left -= 1) {
-      yield* this.#until(() => this.#own.idle.length > 0, timeout);
+      yield* this.#waitUntil(() => this.#own.idle.length > 0, beatsPerTimeout);
       if (this.#own.idle.length === 0) return;
-      plan.invoke(this.#dice.pick(plan.servers), requests.update());
+      queue.invoke(this.#rng.pick(queue.servers), requests.update());
       yield;
     }
   }
 
-  /** A client that has waited for long loses its connection, as it would to a timeout of TCP. */
-  #disturb(beats: number): void {
-    const { plan } = this.#means;
-    const { elapsedMs, setup } = this.#world;
-    const dice = this.#dice;
+  /**
+   * Crashes or pauses clients, or moves their clocks, while the time advances by `beats`. A client
+   * that has waited for long may also lose its connection, as it would to a TCP timeout.
+   */
+  #disturbClients(beats: number): void {
+    const { queue } = this.#context;
+    const { elapsedMs, setup } = this.#state;
+    const rng = this.#rng;
     const { faults, lostReplies } = this.#rates;
     for (const { client, node, isOpen } of lostReplies > 0 ? this.#own.links.connections : []) {
       const { sinceMs = elapsedMs } = client.call ?? {};
       const isOverdue = isOpen && elapsedMs - sinceMs > setup.electionTimeoutMs;
-      if (isOverdue && dice.chance(beats / (2 * timeout))) plan.disconnect(client, node);
+      if (isOverdue && rng.chance(beats / (2 * beatsPerTimeout))) queue.disconnect(client, node);
     }
-    if (!dice.chance(faults * beats)) return;
-    const by = dice.pick(['crash', 'pause', 'pause', 'clock', 'clock'] as const);
-    const ms = Math.round(dice.between(0.5, 4) * setup.electionTimeoutMs);
-    if (by === 'crash' ? canCrash(setup) : plan.allows(by))
-      plan.disturb(dice.pick(this.#own.all), by, ms);
+    if (!rng.chance(faults * beats)) return;
+    const by = rng.pick(['crash', 'pause', 'pause', 'clock', 'clock'] as const);
+    const ms = Math.round(rng.between(0.5, 4) * setup.electionTimeoutMs);
+    if (by === 'crash' ? canCrash(setup) : queue.allows(by))
+      queue.disturb(rng.pick(this.#own.all), by, ms);
   }
 }

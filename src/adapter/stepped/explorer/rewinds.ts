@@ -1,16 +1,21 @@
 /**
- * Notices a record that goes back, such as one that truncates a log. It has the shape of any other,
- * but its positions and terms do not grow as theirs do.
+ * Detects a written record that moves backwards, such as one that truncates a log. Such a record
+ * has the same type and flags (its `shape`) as an ordinary one, but its positions and terms do not
+ * grow. Truncations are rare and error-prone, so the adversary treats them as a kind of step of
+ * their own.
  */
 
-import type { WorldNode } from './node.ts';
+import type { EpisodeNode } from './node.ts';
 
 export class Rewinds {
-  /** By node and shape: the last record. */
+  /** The last record of each node and shape. */
   readonly #last = new Map<number, Record<string, unknown>>();
 
-  /** Whether a number of the record is lower than in the node's last one of that shape. */
-  isRewind(node: WorldNode, shape: number, record: unknown): boolean {
+  /**
+   * Compares the record with the node's last one of that shape, and remembers it. Returns true if
+   * one of its numbers has fallen, or if it has numbers and none of them has grown.
+   */
+  isRewind(node: EpisodeNode, shape: number, record: unknown): boolean {
     if (typeof record !== 'object' || record === null) return false;
     const fields = record as Record<string, unknown>;
     const key = (shape * 32 + node.index) | 0;

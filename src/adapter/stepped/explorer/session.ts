@@ -1,5 +1,6 @@
 /**
- * A search's use of the program's process: it sends several lines, and waits for their responses.
+ * A search's connection to the program's process. It sends several lines at once, and waits for
+ * their responses.
  */
 
 import type { Assertion } from '#checkers/assertions';
@@ -12,10 +13,10 @@ import { type Borrowed, borrowProcess } from '../loop/programs.ts';
 export class ProcessLost extends Error {}
 
 export class Session implements Disposable {
-  /** Gets what the program prints. */
+  /** Called with any text that the program prints beside its responses. */
   onPrint: (text: string) => void = () => undefined;
   onAssertion: (assertion: Assertion) => void = () => undefined;
-  /** Of the lines that `runInLanes` has sent. */
+  /** The counts of the inputs that `runInLanes` has sent. */
   readonly counts = new InputCounts();
   readonly #program: Program;
   readonly #env: object | undefined;
@@ -29,7 +30,10 @@ export class Session implements Disposable {
     this.#env = env;
   }
 
-  /** Rejects with ProcessLost. The next call then starts another process. */
+  /**
+   * Sends the lines, and resolves with `count` lines of response. It rejects with ProcessLost if
+   * the process fails, and the next call then starts another process.
+   */
   exchange(lines: readonly string[], count = lines.length): Promise<string[]> {
     this.#borrowed ??= this.#borrow();
     this.#wait = { ...Promise.withResolvers<string[]>(), count };
@@ -37,7 +41,10 @@ export class Session implements Disposable {
     return this.#wait.promise;
   }
 
-  /** Call it between episodes. Ends a process that may no longer report a false assertion. */
+  /**
+   * Discards the process if it is no longer usable. Call it between episodes: a process reports
+   * each false assertion only once, so a later episode would miss it.
+   */
   renew(): void {
     if (this.#borrowed?.process.isUsable === false) this.discard();
   }

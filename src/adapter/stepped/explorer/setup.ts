@@ -1,4 +1,7 @@
-/** All that an episode depends on. It is plain data, because a module's process gets it too. */
+/**
+ * The set-up holds everything that an episode depends on. It is plain data, because it is also sent
+ * to a module's process.
+ */
 
 import type { Episode } from '../../../system-kind/episode.ts';
 import type { TestSpec } from '../../../system-kind/spec.ts';
@@ -12,7 +15,7 @@ export interface Setup extends Pick<TestSpec, WorkloadFields | 'inferred'> {
   readonly episode: Episode;
   /** The initial members. */
   readonly nodes: readonly string[];
-  /** How many of them, the last, never vote. */
+  /** How many of the initial members, counted from the end, never vote. */
   readonly fixedLearners?: number | undefined;
   /** The nodes that may join. */
   readonly spares: readonly string[];
@@ -22,22 +25,30 @@ export interface Setup extends Pick<TestSpec, WorkloadFields | 'inferred'> {
   readonly electionTimeoutMs: number;
   readonly tickMs: number;
   readonly opTimeoutMs: number;
-  /** As the adapter declares them. */
+  /** The operations that the adapter declares. */
   readonly operations: readonly string[];
-  /** Defined if the program has its own clients. */
+  /**
+   * The network between clients and nodes. It is defined only if the program has its own clients.
+   */
   readonly clientNetwork?: ClientNetwork | undefined;
   readonly isLeaderless: boolean;
-  /** Only if the nodes report no roles: the adapter's events, which may map their messages. */
+  /**
+   * The adapter's event declarations, which may map messages to roles. They are included only if
+   * the nodes report no roles themselves.
+   */
   readonly sentRoles?: DeclaredEvents | undefined;
   /** Whether the nodes may have a single register, and ignore keys. */
   readonly hasOneKey: boolean;
-  /** The sources and flags of the adapter's patterns. */
+  /** The adapter's log patterns, each as the source and the flags of a regular expression. */
   readonly logs: Readonly<Record<'fatal' | 'ignore', readonly (readonly [string, string])[]>>;
-  /** For a glue that can stall its goroutines. */
+  /** The settings for delaying goroutines, if the program's glue supports that. */
   readonly schedule?: Schedule | undefined;
 }
 
-/** The adversary's unit of time, which is one tick of most nodes. */
+/**
+ * A beat is the adversary's unit of time: a tenth of an election timeout, which is one tick of most
+ * nodes.
+ */
 export const beatsPerTimeout = 10;
 
 export const beatMsOf = ({ electionTimeoutMs }: Setup): number =>

@@ -1,6 +1,7 @@
 /**
- * The shape of a message or a record: its type, its flags, and which of its lists are empty, but
- * none of its numbers. Stored episodes contain shapes, so these functions must not change.
+ * Computes the shape of a message or a record: a hash of its type, its flags, and which of its
+ * lists are empty, but not of its terms, indices or other numbers. Stored episodes contain shapes,
+ * so these functions must not change.
  */
 
 import { mix, mixName } from '../../../sim/mix.ts';
@@ -10,25 +11,34 @@ const typeField = /^(?:_*type|_*kind|tag|method|msg_?type|message_?type|f)$/i;
 
 const payloadField = /^(?:data|payload|body|bytes|buf|msg|message)$/i;
 
-/** The name of a node, a key or a slot in a map. A longer name with digits may be a type. */
+/**
+ * Matches a field name that is data, such as a node, a key or a slot in a map. A longer name with
+ * digits may be a type, and so does not match.
+ */
 const dataName = /^[a-z]?\d+$/i;
 
-/** An envelope and an enum's variant each add a level. */
+/** How many levels of nested objects count. An envelope and an enum's variant each add a level. */
 const depthMax = 3;
 
-/** A node may use keys or IDs as the names of fields. */
+/**
+ * The limit of the cache of hashes. It is needed because a node may use keys or IDs as field names.
+ */
 const cachedMax = 10_000;
 
 const hashes = new Map<string, number>();
 
-/** The lowest bits of a name's hash tell what a field of that name holds. */
-const holds = { type: 1, payload: 2 };
+/** The two lowest bits of a field name's hash say whether the field holds a type or a payload. */
+const fieldKindBits = { type: 1, payload: 2 };
 
 /** Hashes the name of a field, or a type. */
 export function hashOf(name: string): number {
   let hash = hashes.get(name);
   if (hash !== undefined) return hash;
-  const kind = typeField.test(name) ? holds.type : payloadField.test(name) ? holds.payload : 0;
+  const kind = typeField.test(name)
+    ? fieldKindBits.type
+    : payloadField.test(name)
+      ? fieldKindBits.payload
+      : 0;
   hash = (mixName(0, name.replace(dataName, '').slice(0, 40)) >> 3) * 4 + kind;
   if (hashes.size < cachedMax) hashes.set(name, hash);
   return hash;
@@ -36,7 +46,10 @@ export function hashOf(name: string): number {
 
 const combined = (shape: number, part: number): number => (Math.imul(shape, 31) + part) | 0;
 
-/** Binary formats mostly begin with the type. In base64, three characters have two bytes. */
+/**
+ * Returns the shape of a string from its first bytes and its rough length, because binary formats
+ * mostly begin with the type. In base64, three characters cover two bytes.
+ */
 const shapeOfText = (text: string): number =>
   combined(mixName(0, text.slice(0, 3)), Math.clz32(text.length));
 
@@ -51,15 +64,16 @@ function shapeOfFields(fields: Record<string, unknown>, depth: number): number {
     else if (Array.isArray(value)) shape = combined(shape, value.length === 0 ? 4 : 5);
     else if (typeof value === 'object') {
       const inner = depth > 1 ? shapeOfFields(value as typeof fields, depth - 1) : 0;
-      // A set of bits and a maximum, so that the number of a map's entries does not count.
+      // Nested objects are combined as a bit set and a maximum, so that the number of entries in a
+      // map does not affect the shape.
       const part = mix(hashOf(name), inner) >>> 2;
       nested |= 1 << (part & 31);
       highest = Math.max(highest, part);
-    } else if (typeof value === 'number' && hashOf(name) & holds.type)
+    } else if (typeof value === 'number' && hashOf(name) & fieldKindBits.type)
       shape = combined(shape, value);
-    else if (typeof value === 'string' && hashOf(name) & holds.type)
+    else if (typeof value === 'string' && hashOf(name) & fieldKindBits.type)
       shape = combined(shape, hashOf(value));
-    else if (typeof value === 'string' && hashOf(name) & holds.payload)
+    else if (typeof value === 'string' && hashOf(name) & fieldKindBits.payload)
       shape = combined(shape, shapeOf(value));
   }
   return combined(shape, nested + highest);
@@ -70,6 +84,7 @@ export function shapeOf(payload: unknown): number {
   if (typeof value === 'string') return shapeOfText(value);
   if (typeof value !== 'object' || value === null) return 0;
   if (!Array.isArray(value)) return shapeOfFields(value as Record<string, unknown>, depthMax);
-  // A batch of messages, or a tuple that begins with its type.
+  // An array is a batch of messages or a tuple that begins with its type, so only its first element
+  // affects the shape.
   return value.length === 0 ? 4 : combined(5, shapeOf(value[0]));
 }

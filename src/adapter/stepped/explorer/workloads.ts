@@ -1,5 +1,6 @@
 /**
- * The workloads whose operations are single requests of a stepped node. Episodes run only these.
+ * The workloads that episodes can run: those in which each operation is a single request to a
+ * stepped node.
  */
 
 import { consensus } from '#workloads/consensus';
@@ -14,7 +15,7 @@ interface EpisodeWorkload {
   readonly kind: Pick<WorkloadKind, 'create'>;
   /** The operations that a node must declare. */
   readonly needs: readonly string[];
-  /** Of its keys, as in the workload's own generator and final reads. */
+  /** The prefix of the workload's keys, as in its own generator and final reads. */
   readonly prefix: string;
 }
 

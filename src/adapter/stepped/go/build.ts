@@ -1,6 +1,8 @@
-/** Makes the `go` commands in the `build` of a stepped or async node apply its overlay. */
+/**
+ * Makes the `go` commands in the `build` of a stepped or async node apply Dissent's overlay. An
+ * overlay is Go's mechanism for compiling edited copies of files without changing the originals.
+ */
 
-// A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import fs, { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { BadInput, Interrupted, Undecided } from '#packages/core/errors';
@@ -10,18 +12,21 @@ import { overlayFlag } from '../../go/overlay.ts';
 import { type GoEnvironment, goEnvironment, overlayableRoot } from '../../go/toolchain.ts';
 import { courseEdits, labFiles } from './courses.ts';
 import { preemptionSource } from './preemption.ts';
-import { runtimeEdits, runtimeSource } from './runtime.ts';
+import { globalRandomEdits, runtimeEdits, runtimeSource } from './runtime.ts';
 
 type File = readonly [path: string, text: string];
 
-/** The first with `testing/synctest`, which the glue uses without the overlay. */
+/**
+ * The oldest supported Go release. It is the first with `testing/synctest`, which the glue uses
+ * when it has no overlay.
+ */
 const oldestMinor = 25;
 
 const minorOf = (version: string): number => Number(/go1\.(\d+)/.exec(version)?.[1]);
 
 /**
- * Returns the edited files of Go's runtime, or none, with a warning, for a toolchain that the edits
- * do not fit. Throws BadInput for an old one.
+ * Returns the edited files of Go's runtime. If the edits do not fit the toolchain, it warns and
+ * returns none. Throws BadInput for a toolchain that is too old.
  */
 export function runtimeFiles(
   version: string,
@@ -50,28 +55,25 @@ export function runtimeFiles(
   } catch (error) {
     if (!(error instanceof Undecided)) throw error;
     warn(
-      `Dissent's runtime overlay does not fit ${version}: ${error.message}. The node runs on Go's own scheduler, so hunts are slower and find less (docs/async-go.md).\n${next}`,
+      `Dissent's runtime overlay does not fit ${version}: ${error.message}. The node runs on Go's own scheduler, so hunts are slower and find less (docs/sdk-go.md#the-build).\n${next}`,
     );
     return [];
   }
 }
 
 /**
- * Glue of an earlier release does not seed the runtime, and its repros depend on the hash seeds
- * that the overlay would replace.
+ * Returns the runtime files for a stepped node. It never warns or throws, because such a node also
+ * runs without the overlay, and a hunt says so if that costs time.
  */
-function seedsRuntime(folder: string): boolean {
-  const glue = join(folder, 'dissent.go');
-  return existsSync(glue) && readFileSync(glue, 'utf8').includes('DissentSeed');
-}
-
-/** A stepped node also runs without the overlay, and a hunt says so if that costs time. */
 const steppedFiles = (folder: string, version: string, root: string): File[] =>
-  seedsRuntime(folder) && minorOf(version) >= oldestMinor
+  minorOf(version) >= oldestMinor
     ? runtimeFiles(version, root, () => undefined, courseEdits(folder))
     : [];
 
-/** The overlay that the glue in `folder` needs, and the variables that select its toolchain. */
+/**
+ * Returns the overlay that the glue in `folder` needs, and the environment variables that select
+ * its toolchain.
+ */
 export function nodeOverlay(
   folder: string,
   environment: GoEnvironment,
@@ -81,7 +83,10 @@ export function nodeOverlay(
   const GOROOT = overlayableRoot(environment);
   const files = [
     ...(has('dissent_async.go')
-      ? runtimeFiles(environment.GOVERSION, GOROOT, warn, courseEdits(folder))
+      ? runtimeFiles(environment.GOVERSION, GOROOT, warn, {
+          ...globalRandomEdits,
+          ...courseEdits(folder),
+        })
       : steppedFiles(folder, environment.GOVERSION, GOROOT)),
     ...(has('dissent_lab.go') ? labFiles(folder) : []),
   ];
@@ -89,7 +94,9 @@ export function nodeOverlay(
   return { files, variables: { GOROOT, GOTOOLCHAIN: 'local', PATH } };
 }
 
-/** The folder of the first such file in `folder`, or up to three levels below. */
+/**
+ * Returns the folder of the first file with this name, in `folder` or up to three levels below it.
+ */
 function folderOf(name: string, folder: string): string | undefined {
   const [path] = fs.globSync(`{.,*,*/*,*/*/*}/${name}`, {
     cwd: folder,
@@ -98,18 +105,21 @@ function folderOf(name: string, folder: string): string | undefined {
   return path && join(folder, dirname(path));
 }
 
-/** Returns the variables with which `go build` uses the overlay. Empty if no glue needs one. */
+/**
+ * Returns the environment variables with which `go build` uses the overlay. There are none if no
+ * glue needs an overlay.
+ */
 export async function goBuildVariables(
   folder: string,
   warn: (text: string) => void,
 ): Promise<Record<string, string>> {
-  // Go compares the paths of an overlay as text.
+  // Symbolic links are resolved, because Go compares the paths of an overlay as text.
   const PWD = realpathSync(folder);
   const async = folderOf('dissent_async.go', PWD);
   const cwd = async ?? folderOf('dissent.go', PWD);
-  if (cwd === undefined || !(async || seedsRuntime(cwd))) return {};
+  if (cwd === undefined) return {};
   const environment = await goEnvironment({ cwd }).catch((error: unknown) => {
-    // The build of a stepped node may bring its own toolchain.
+    // A missing Go is no error for a stepped node, whose build may bring its own toolchain.
     if (async || error instanceof Interrupted) throw error;
   });
   if (environment === undefined) return {};

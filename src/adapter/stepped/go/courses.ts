@@ -1,4 +1,8 @@
-/** What the overlay of a build adds for the labs of docs/courses.md. */
+/**
+ * Edits the source files of university labs, such as MIT's 6.5840, so that Dissent can run their
+ * solutions (docs/courses.md). An `Edit` is a pattern and its replacement. The edits go into a Go
+ * overlay, and so never change the user's files.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -10,7 +14,7 @@ import {
   editedFiles,
 } from '../../../sim/runtime/go/overlay/edits.ts';
 import { counterFiles } from './lab-counters.ts';
-import { importRuntime } from './preemption.ts';
+import { globalRandomEdits } from './runtime.ts';
 
 const labNetwork: Edit[] = [
   [/^type ClientEnd struct \{/m, '$& Dissent func(string, interface{}, interface{}) bool;'],
@@ -28,12 +32,15 @@ const labDisk: Edit[] = [
   ],
 ];
 
-/** Since 2026, annotations go to the tester's process through a socket, which a node lacks. */
+/**
+ * Disables the lab's annotations. Since 2026 they go to the tester's process through a socket,
+ * which a node does not have.
+ */
 const labAnnotator: Edit[] = [
   [/^func \w+\(.*\{/gm, (head) => `${head} return${head.endsWith('int64 {') ? ' 0' : ''};`],
 ];
 
-/** Since 2025, a clerk calls servers by their names. */
+/** Hooks the lab's client, through which a clerk calls servers by name since 2025. */
 const labClient: Edit[] = [
   [/^type Clnt struct \{/m, '$& Dissent func(string, string, interface{}, interface{}) bool;'],
   [
@@ -44,7 +51,10 @@ const labClient: Edit[] = [
 
 const hasService = (folder: string): boolean => existsSync(join(folder, 'dissent_lab_service.go'));
 
-/** Hooks for the lab's glue in `folder`, in the course's network and disk. Those moved in 2025. */
+/**
+ * Returns the course's files with hooks for the lab's glue in `folder`, such as its network and
+ * disk. Some of those files moved in 2025.
+ */
 export function labFiles(folder: string): [path: string, text: string][] {
   const root = dirname(folder);
   const refusal = (reason: string): BadInput =>
@@ -66,28 +76,6 @@ export function labFiles(folder: string): [path: string, text: string][] {
   const files = [...editedFiles(edits, read, refusal), ...(isService ? counterFiles(root) : [])];
   return files.map(([path, text]) => [join(root, path), text]);
 }
-
-/**
- * Many solutions keep a source of random numbers in a global: one that is seeded with the time, as
- * in etcd, or the original `crypto/rand.Reader`, as in a library of UUIDs. Their numbers then come
- * from the running node, so that tests repeat. Other programs keep their sources,
- * because their stored repros depend on them.
- */
-const globalSources: Edits = {
-  'crypto/internal/rand/rand.go': [
-    importRuntime,
-    atStartOf(
-      '(r reader) Read',
-      'if stepped.StepInNode() { for i := range b { b[i] = byte(stepped.StepRandom()) }; return len(b), nil }',
-    ),
-  ],
-  'math/rand/rng.go': [
-    importRuntime,
-    [/^type rngSource struct \{/m, '$& isFromClock bool;'],
-    atStartOf('(rng *rngSource) Seed', 'rng.isFromClock = seed > 1e9 && !stepped.StepInNode()'),
-    atStartOf('(rng *rngSource) Uint64', 'if rng.isFromClock { return stepped.StepRandom() }'),
-  ],
-};
 
 const gobNumbers = `
 var dissentType reflect.Type // The last one that was begun.
@@ -113,8 +101,9 @@ func dissentNumber(typ gobType) {
 `;
 
 /**
- * Gob numbers and names a type at its first use in the process. What a service saves would then
- * depend on earlier tests, so both come from the type itself.
+ * Derives a type's number and name in `encoding/gob` from the type itself. Gob normally assigns
+ * both at the type's first use in the process, so what a service saves would depend on earlier
+ * tests.
  */
 const stableGob: Edits = {
   'encoding/gob/type.go': [
@@ -130,8 +119,9 @@ const stableGob: Edits = {
   ],
 };
 
-/** The further edits of Go's library for the node in `folder`. */
+/** Returns the additional edits of Go's standard library for the node in `folder`. */
 export function courseEdits(folder: string): Edits {
-  if (hasService(folder)) return { ...globalSources, ...stableGob };
-  return existsSync(join(dirname(folder), 'proto/pkg/eraftpb')) ? globalSources : {};
+  if (hasService(folder)) return stableGob;
+  // TinyKV's node is not async, but many solutions seed their election timeouts with the time.
+  return existsSync(join(dirname(folder), 'proto/pkg/eraftpb')) ? globalRandomEdits : {};
 }

@@ -1,10 +1,12 @@
 /** Lists the global counters of a solution of MIT's lab, for sdk/go/dissent_lab_counters.go. */
 
-// A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import fs, { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** In the syntax of any release, since a module of the lab may declare Go 1.15. */
+/**
+ * The Go file that holds the list of counters. It uses syntax that every Go release accepts, since
+ * a module of the lab may declare Go 1.15.
+ */
 const registry = `package labrpc
 
 var DissentCounters []interface{}
@@ -12,7 +14,10 @@ var DissentCounters []interface{}
 func (*ClientEnd) DissentCounters() []interface{} { return DissentCounters }
 `;
 
-/** The variables of a package that its code increments. The glue keeps those that are integers. */
+/**
+ * Returns the package-level variables that the source increments. The glue later keeps only those
+ * that are integers.
+ */
 export function countersIn(source: string): string[] {
   const code = source.replace(/"(?:\\.|[^"\\\n])*"|`[^`]*`|\/\/.*|\/\*[\s\S]*?\*\//g, '');
   const blocks = [...code.matchAll(/^var \(([\s\S]*?)^\)/gm)].map(([, block]) => block).join('\n');
@@ -24,7 +29,7 @@ export function countersIn(source: string): string[] {
   return declared.map(([, name = '']) => name).filter(isIncremented);
 }
 
-/** New files, by their path within the lab's module. */
+/** Returns the Go files that register the counters, each with its path within the lab's module. */
 export function counterFiles(root: string): [path: string, text: string][] {
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
   const paths = fs.globSync('{raft,raft1,kvraft,kvraft1}/**/*.go', { cwd: root }).sort();

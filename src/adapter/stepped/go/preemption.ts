@@ -1,6 +1,7 @@
 /**
- * The part of the runtime overlay that lets `dissent_stalls.go` preempt a node's goroutines. It
- * also tracks which of them hold locks.
+ * The edits of Go's runtime that let the SDK's `dissent_stalls.go` delay ("stall") a node's
+ * goroutines at channel operations and locks, to provoke races. They also track which goroutines
+ * hold locks. An `Edit` is a pattern and its replacement, and keeps the line numbers of its file.
  */
 
 import { atStartOf, type Edit } from '../../../sim/runtime/go/overlay/edits.ts';

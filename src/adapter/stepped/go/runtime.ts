@@ -3,6 +3,9 @@
  * bubble with its own run queue. A stepped node gets only seeded maps and random numbers. Other
  * programs that the same build produces behave as usual, except that their runtime's random numbers
  * have a fixed seed.
+ *
+ * An `Edit` is a pattern and its replacement in a file of Go's source. A bubble is Go's group of
+ * goroutines with a common fake clock.
  */
 
 import { atStartOf, type Edit, type Edits } from '../../../sim/runtime/go/overlay/edits.ts';
@@ -13,10 +16,10 @@ const randomFrom = (name: string): Edit[] => [
   [/(?<!func )runtime_rand\(\)/g, `stepped.${name}()`],
 ];
 
-/** By file of Go's source: the edits that make the execution of a node deterministic. */
+/** The edits that make the execution of a node deterministic, by file of Go's source. */
 export const runtimeEdits: Edits = {
   'runtime/rand.go': [
-    // It determines the hash functions of maps.
+    // The global seed is fixed, because it determines the hash functions of maps.
     [/globalRand\.state\.Init\(\*seed\)/, 'globalRand.state.Init([32]byte{1})'],
     atStartOf(
       'rand',
@@ -25,10 +28,11 @@ export const runtimeEdits: Edits = {
   ],
   'runtime/select.go': [
     [/cheaprandn\(uint32\(norder \+ 1\)\)/, 'stepChoice() % uint32(norder+1)'],
-    [/\bblockTimerChan\(c\)/, 'if !stepOrdersTimers { $& }'],
+    // A select starts its timers in the seeded order of its cases, not in that of their addresses.
+    [/\bblockTimerChan\(c\)/, ''],
     [
       /nextp = &gp\.waiting/,
-      '$&; for _, i := range pollorder { if c := scases[i].c; stepOrdersTimers && c.timer != nil { blockTimerChan(c) } }',
+      '$&; for _, i := range pollorder { if c := scases[i].c; c.timer != nil { blockTimerChan(c) } }',
     ],
     atStartOf('selectgo', 'if !block { stepPoll() }; stepPoint()'),
     [
@@ -55,7 +59,7 @@ export const runtimeEdits: Edits = {
     [/t\.rand = cheaprand\(\)/, 't.rand = stepChoice()'],
     atStartOf('time_runtimeNow', 'stepReadClock()'),
   ],
-  // The run queues of the nodes need a single processor.
+  // GOMAXPROCS stays at 1, because the run queues of the nodes need a single processor.
   'runtime/debug.go': [
     atStartOf('GOMAXPROCS', 'if stepDriver != nil { return 1 }'),
     atStartOf('SetDefaultGOMAXPROCS', 'if stepDriver != nil { return }'),
@@ -107,6 +111,28 @@ export const runtimeEdits: Edits = {
   ],
 };
 
+/**
+ * These edits make a library's global random source draw from the running node, because all nodes
+ * and tests of the process would otherwise share it. Examples are etcd's source, which is seeded
+ * with the time, and a UUID library's reference to `crypto/rand.Reader`. They are for async nodes:
+ * in a stepped node, they could not tell such a source from one that the node seeds on purpose.
+ */
+export const globalRandomEdits: Edits = {
+  'crypto/internal/rand/rand.go': [
+    importRuntime,
+    atStartOf(
+      '(r reader) Read',
+      'if stepped.StepInNode() { for i := range b { b[i] = byte(stepped.StepRandom()) }; return len(b), nil }',
+    ),
+  ],
+  'math/rand/rng.go': [
+    importRuntime,
+    [/^type rngSource struct \{/m, '$& isFromClock bool;'],
+    atStartOf('(rng *rngSource) Seed', 'rng.isFromClock = seed > 1e9 && !stepped.StepInNode()'),
+    atStartOf('(rng *rngSource) Uint64', 'if rng.isFromClock { return stepped.StepRandom() }'),
+  ],
+};
+
 /** The Go file that is added to the runtime, for the calls that `runtimeEdits` inserts. */
 export const runtimeSource = `package runtime
 
@@ -143,12 +169,6 @@ var stepSeeded struct {
 func (*Frames) DissentSeed(seed uint64) {
 	stepSeeded.g, stepSeeded.maps, stepSeeded.random = getg(), stepNext(&seed), stepNext(&seed)
 }
-
-var stepOrdersTimers bool
-
-// DissentOrderTimers has a select start its timers in a seeded order, and not in that of their
-// addresses. The glue must ask for it, because it changes the executions of stored repros.
-func (*Frames) DissentOrderTimers() { stepOrdersTimers = true }
 
 // DissentNode is a method so that the glue can test for it, and also compiles without it.
 func (*Frames) DissentNode(seed uint64, fail func(string, any)) any {

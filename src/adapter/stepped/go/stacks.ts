@@ -1,14 +1,17 @@
-/** The `stacks` effect of an async node in Go, as a thread dump. */
+/** Converts the `stacks` effect of an async Go node to a thread dump. */
 
 import { groupStacks } from '#reports/threads/groups';
 import type { NodeThreads, Stack, StackFrame } from '#reports/threads/types';
 import { framesIn } from '../../../sim/runtime/go/traces.ts';
 import { frameOf } from '../../../sim/runtime/threads/go-tables.ts';
 
-/** The number of goroutines by their stack, which has the format of Go's traces. */
+/** The number of goroutines that have each stack. A stack has the format of Go's traces. */
 export type StackCounts = Readonly<Record<string, number>>;
 
-/** The library is what is tested, even if it is a dependency. */
+/**
+ * Parses the frames of a stack. Only the glue counts as a library: the user's consensus library is
+ * the code under test, even if it is a dependency.
+ */
 function framesOf(trace: string): StackFrame[] {
   return framesIn(trace).map(({ name, place }) => {
     const at = place.lastIndexOf(':');
@@ -21,7 +24,10 @@ function framesOf(trace: string): StackFrame[] {
   });
 }
 
-/** The runtime overlay puts this line before the frames of a goroutine that holds a mutex. */
+/**
+ * Parses the line that the runtime overlay puts before the frames of a goroutine that holds a
+ * mutex.
+ */
 function lockIn(trace: string): Pick<Stack, 'lockedAt'> {
   const [, lockedAt] = /^holds a lock from (?:.*\/)?(.+)/.exec(trace) ?? [];
   return lockedAt === undefined ? {} : { lockedAt };

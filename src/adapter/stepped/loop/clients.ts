@@ -1,7 +1,10 @@
 /**
- * The clients of the step loop. A request goes to the client's own node first. After a refusal it
- * goes to a node that believes that it leads, or to the next leader as soon as there is one: a
- * leader's first steps are when most stale reads happen.
+ * The workload's clients in the step loop, the scheduler that advances stepped nodes at fixed
+ * intervals. Each connection belongs to one node, its home, to which a request goes first. After a
+ * refusal it goes to a node that claims to lead, or to the next leader as soon as there is one,
+ * because most stale reads happen in a leader's first steps.
+ *
+ * A request is sent again only after a definite refusal, so it takes effect at most once.
  */
 
 import {
@@ -19,41 +22,48 @@ import { refusedByNode } from '../commands.ts';
 export interface ClientParts {
   readonly timeline: SimTimeline;
   readonly maxValueSize: number | undefined;
-  /** Without a new leader, the pause after every candidate has refused. */
+  /** The pause before a retry once every candidate node has refused. A new leader ends it early. */
   readonly retryPauseMs: number;
   /** After this long without a response, most further requests avoid a node. */
   readonly overdueMs: number;
-  /** Its requests end with an error once it is closed. */
+  /** Opens a client for one node. Closing it ends its pending requests with an error. */
   open(node: string): Client;
-  /** The running nodes that may serve a request that another has refused. */
+  /** Returns the running nodes that may serve a request which another node has refused. */
   readonly servers: () => readonly string[];
   readonly isUp: (node: string) => boolean;
-  /** Whether the final checks need each node's own response. */
-  readonly isCalm: () => boolean;
+  /**
+   * Returns whether the test is outside its phase of faults. The final checks need each node's own
+   * response, so no node is skipped then.
+   */
+  readonly isFaultFree: () => boolean;
   onMistake(problem: string): void;
 }
 
 /** What all clients have learnt since the last election. */
 interface Term {
   /**
-   * By node and operation. The next request skips that node, which saves a round trip. Later ones
-   * do not, because a follower may forward requests once it knows its leader.
+   * The latest refusals, by node and operation. The next request for that operation skips the node,
+   * which saves a round trip. Later requests try it again, because a follower may forward requests
+   * once it knows its leader.
    */
   readonly refusals: Map<string, string>;
   readonly retries: (() => void)[];
 }
 
 /**
- * These go even to a node with an overdue request. If all did, an isolated leader would hold every
- * client, and its successor would commit nothing.
+ * One in this many requests may go even to a node that is overdue with a response. If all did, an
+ * isolated leader would tie up every client, and its successor would commit nothing.
  */
-const insistentOneIn = 3;
+const ignoresOverdueOneIn = 3;
 
 export class LoopClients {
   readonly #parts: ClientParts;
   #term: Term = { refusals: new Map(), retries: [] };
   readonly #pending = new Set<Request>();
-  /** By node: the time of its first request since its last response or election. */
+  /**
+   * For each node, the time of the first request that it got since it last responded or was
+   * elected.
+   */
   readonly #silentSinceNs = new Map<string, number>();
   #opened = 0;
   #requests = 0;
@@ -74,7 +84,7 @@ export class LoopClients {
   }
 
   connect(home: string): Connection {
-    const [turn, clients] = [this.#opened++, new Map<string, Client>()];
+    const [connectionNumber, clients] = [this.#opened++, new Map<string, Client>()];
     const term = (): Term => this.#term;
     const silentSinceNs = this.#silentSinceNs;
     let pending: Request | undefined;
@@ -85,9 +95,18 @@ export class LoopClients {
             this.#pending.delete(request);
             resolve(outcome);
           };
-          const isInsistent = ++this.#requests % insistentOneIn === 0;
-          const avoids = (node: string): boolean => !isInsistent && this.#isOverdue(node);
-          const own = { home, turn, clients, call, settle, term, avoids, silentSinceNs };
+          const ignoresOverdue = ++this.#requests % ignoresOverdueOneIn === 0;
+          const avoids = (node: string): boolean => !ignoresOverdue && this.#isOverdue(node);
+          const own = {
+            home,
+            connectionNumber,
+            clients,
+            call,
+            settle,
+            term,
+            avoids,
+            silentSinceNs,
+          };
           const request = new Request(this.#parts, own);
           pending = request;
           this.#pending.add(request);
@@ -102,16 +121,18 @@ export class LoopClients {
   }
 
   #isOverdue(node: string): boolean {
-    const { timeline, overdueMs, isCalm } = this.#parts;
+    const { timeline, overdueMs, isFaultFree } = this.#parts;
     const sinceNs = this.#silentSinceNs.get(node) ?? Infinity;
-    return !isCalm() && timeline.nowNs() - sinceNs > overdueMs * 1e6;
+    return !isFaultFree() && timeline.nowNs() - sinceNs > overdueMs * 1e6;
   }
 }
 
 interface RequestParts {
   readonly home: string;
-  /** Spreads the clients over the leaders, deposed ones included. */
-  readonly turn: number;
+  /**
+   * The connection's number, which spreads the clients over the leaders, including deposed ones.
+   */
+  readonly connectionNumber: number;
   readonly clients: Map<string, Client>;
   readonly call: Call;
   settle(outcome: Outcome): void;
@@ -123,9 +144,9 @@ interface RequestParts {
 class Request {
   readonly #parts: ClientParts;
   readonly #own: RequestParts;
-  /** The node that has the request, if any. */
-  #at: string | undefined;
-  /** Since the last pause. */
+  /** The node that currently has the request, if any. */
+  #currentNode: string | undefined;
+  /** The nodes that have refused the request since the last pause. */
   #tried: string[] = [];
   #refusal = '';
   #homeRefusal: string | undefined;
@@ -145,29 +166,31 @@ class Request {
   }
 
   abandon(error: string): void {
-    if (this.#at === undefined) return this.#end({ kind: 'fail', error: this.#refusal });
+    if (this.#currentNode === undefined) return this.#end({ kind: 'fail', error: this.#refusal });
     const { clients } = this.#own;
-    const client = clients.get(this.#at);
-    clients.delete(this.#at);
+    const client = clients.get(this.#currentNode);
+    clients.delete(this.#currentNode);
     this.#end({ kind: 'unknown', error });
     void client?.close?.();
   }
 
   #sendHome(): void {
-    const { isUp, isCalm, servers } = this.#parts;
+    const { isUp, isFaultFree, servers } = this.#parts;
     const { home, call, term } = this.#own;
-    const known = term().refusals.get(`${home} ${call.f}`);
+    const earlierRefusal = term().refusals.get(`${home} ${call.f}`);
     term().refusals.delete(`${home} ${call.f}`);
+    // During faults, a node that has just refused this operation is skipped once.
     if (!isUp(home)) this.#onRefused(home, `${home} is down`);
-    else if (known === undefined || isCalm() || servers().includes(home)) this.#send(home);
-    else this.#onRefused(home, known);
+    else if (earlierRefusal === undefined || isFaultFree() || servers().includes(home))
+      this.#send(home);
+    else this.#onRefused(home, earlierRefusal);
   }
 
   #send(node: string): void {
     const { clients, call, silentSinceNs } = this.#own;
     const client = clients.get(node) ?? this.#parts.open(node);
     clients.set(node, client);
-    this.#at = node;
+    this.#currentNode = node;
     if (!silentSinceNs.has(node)) silentSinceNs.set(node, this.#parts.timeline.nowNs());
     Promise.try(perform, client, call, this.#parts.maxValueSize).then(
       (result) => {
@@ -193,16 +216,16 @@ class Request {
   }
 
   #onRefused(node: string, refusal: string, hint?: string): void {
-    const { timeline, servers, isUp, isCalm, retryPauseMs } = this.#parts;
-    [this.#at, this.#refusal] = [undefined, refusal];
+    const { timeline, servers, isUp, isFaultFree, retryPauseMs } = this.#parts;
+    [this.#currentNode, this.#refusal] = [undefined, refusal];
     if (node === this.#own.home) this.#homeRefusal = refusal;
     this.#tried.push(node);
-    // A node may serve before it reports that it leads.
-    const hinted = hint !== undefined && isCalm() && isUp(hint) ? [hint] : [];
+    // A refusal's hint is followed too, because a node may serve before it reports that it leads.
+    const hinted = hint !== undefined && isFaultFree() && isUp(hint) ? [hint] : [];
     if (this.#sendToAnother(servers()) || this.#sendToAnother(hinted)) return;
-    const waited = this.#tried;
+    const triedBeforePause = this.#tried;
     const retry = (): void => {
-      if (this.#isOver || this.#tried !== waited) return;
+      if (this.#isOver || this.#tried !== triedBeforePause) return;
       this.#tried = [];
       if (!this.#sendToAnother(servers())) this.#sendHome();
     };
@@ -212,17 +235,17 @@ class Request {
 
   #sendToAnother(candidates: readonly string[]): boolean {
     const left = candidates.filter((one) => !this.#tried.includes(one) && !this.#own.avoids(one));
-    const node = left[this.#own.turn % left.length];
+    const node = left[this.#own.connectionNumber % left.length];
     if (node !== undefined) this.#send(node);
     return node !== undefined;
   }
 
   #end(outcome: Outcome): void {
     if (this.#isOver) return;
-    const [node, refusal] = [this.#at, this.#homeRefusal];
+    const [node, refusal] = [this.#currentNode, this.#homeRefusal];
     const isRedirected = node !== undefined && node !== this.#own.home;
     this.#isOver = true;
-    this.#at = undefined;
+    this.#currentNode = undefined;
     this.#timeout?.cancel();
     this.#own.settle(isRedirected ? { ...outcome, node, ...(refusal && { refusal }) } : outcome);
   }

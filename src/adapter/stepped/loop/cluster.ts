@@ -1,4 +1,13 @@
-/** The stepped nodes of one test of the step loop, with their network, clients and operator. */
+/**
+ * Assembles the cluster of one test in the step loop, the scheduler that gives stepped nodes their
+ * queued inputs at fixed intervals: the nodes, their network, their clients, and the operator, who
+ * requests transfers and membership changes.
+ *
+ * A test either begins with `start`, or with `play`, which first runs an episode (a list of
+ * actions) and leaves the final phase to the loop. `stalls` are injected delays of goroutines,
+ * whereas `isConfirmingStall` means that a run with a liveness failure is being repeated with short
+ * steps.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +38,7 @@ import { ClientPool } from '../clients/pool.ts';
 import { serverOf } from '../clients/server.ts';
 import { takeOverClients } from '../clients/take-over.ts';
 import { playEpisode } from '../episode/play.ts';
-import { episodePersistMs } from '../explorer/observing.ts';
+import { episodePersistMs } from '../explorer/node-reporter.ts';
 import { messageTypesIn } from '../message-types.ts';
 import { NodeObserver } from '../observer.ts';
 import { ProgramOutput } from '../output.ts';
@@ -53,8 +62,9 @@ import { Steps } from './steps.ts';
 import { takeOver } from './take-over.ts';
 
 /**
- * The operator's limits, in election timeouts. They are short, because another operation soon
- * follows, and an unconfirmed one is a test too.
+ * The operator's time limits, in election timeouts: how long it waits for a change to be confirmed,
+ * between two attempts, and for a node to rejoin. They are short, because another operation soon
+ * follows, and an unconfirmed operation tests the cluster too.
  */
 const operatorTiming = { patience: 2, pause: 1 / 10, rejoin: 1 / 2 };
 
@@ -65,8 +75,8 @@ const overdueSteps = 4;
 const electionEvents = [roleEvents.candidate, roleEvents.leader];
 
 /**
- * The backoff of a broken link. A slower reconnection would lose the first election after most
- * faults.
+ * The backoff for reconnecting a broken link. A slower reconnection would make the first election
+ * after most faults fail.
  */
 const redialMs = { min: 1, max: 40 };
 
@@ -85,23 +95,23 @@ export class StepLoopCluster implements LoopCluster {
   readonly #electionTimeoutMs: number;
   readonly #nodes: readonly LoopNode[];
   readonly #network: Network<PeerMessage>;
-  /** The network's present options, which links read for every message. */
+  /** The network's current options, which the links read for every message. */
   readonly #conditions: SimOptions['network'];
   readonly #steps: Steps;
   readonly #events: EventList;
   readonly #recorder: EventRecorder;
   readonly #observer: NodeObserver;
   readonly #clients: LoopClients;
-  /** Takes their place if the program has its own clients. */
+  /** The program's own clients, if it has any. They then replace `#clients`. */
   readonly #pool: ClientPool | undefined;
   readonly #hasLeader: boolean;
   readonly #roundTrips: RoundTrips;
   readonly #pace: Pace;
   readonly #members: MembersInForce;
-  /** Goroutines may stall until this time. */
-  #stallsUntilNs = 0;
+  /** Goroutines may be delayed until this time. */
+  #goroutineDelaysUntilNs = 0;
   #isPlaying = false;
-  /** Of the latest request. */
+  /** The ID of the latest request. */
   #lastId = 0;
 
   constructor(stepped: SteppedSystem, context: LoopContext) {
@@ -127,7 +137,6 @@ export class StepLoopCluster implements LoopCluster {
       logOf: (node) => this.#observer.logOf(node),
       nowNs,
       assertions: context.assertions,
-      hasUnmarkedCleanup: stepped.hasUnmarkedCleanup,
     });
     const roundTrips = new RoundTrips(stepped, context, output);
     const pace = new Pace(program.timing, options);
@@ -135,7 +144,9 @@ export class StepLoopCluster implements LoopCluster {
     const conditions = (): SimOptions =>
       pace.phase === 'faults' && !pace.isConfirmingStall ? options : defaultSimOptions;
     const stalls = stepped.stalls?.(() =>
-      nowNs() < this.#stallsUntilNs && !pace.isConfirmingStall ? options.goroutines : undefined,
+      nowNs() < this.#goroutineDelaysUntilNs && !pace.isConfirmingStall
+        ? options.goroutines
+        : undefined,
     );
     const reply = stepped.clientNetwork && this.#reply.bind(this);
     const shared = { program, context, options, network: this.#network, roundTrips, stalls, reply };
@@ -151,7 +162,8 @@ export class StepLoopCluster implements LoopCluster {
     const world = this.#createWorld(system);
     this.#clients = this.#createClients(open, world);
     this.#pool = this.#createPool();
-    this.system = this.#createSystem(world, open(nodes[0] ?? ''));
+    const own = this.#createSystem(world, open(nodes[0] ?? ''));
+    this.system = { ...own, ...context.sessionOf?.(own.world) };
   }
 
   #createRecorder(): EventRecorder {
@@ -177,7 +189,7 @@ export class StepLoopCluster implements LoopCluster {
       this.#context.isStopped() ||
       (this.#roundTrips.output.hasResponded &&
         (!this.#hasLeader ||
-          awaitsRequest(this.#recorder, waited(), this.#options) ||
+          awaitsRequest(this.#recorder, waited()) ||
           electionEvents.some((ev) => this.#recorder.matches.has(ev))));
     await new Promise<void>((resolve, reject) => {
       const poll = (): void => {
@@ -202,12 +214,12 @@ export class StepLoopCluster implements LoopCluster {
     this.#isPlaying = true;
     const played = await playEpisode(parts, episode);
     this.#isPlaying = false;
-    this.#lastId = played.world.clients.lastId;
+    this.#lastId = played.state.clients.lastId;
     this.#enter('fault-free');
     const { world } = this.system;
     const loop = { nodes: this.#nodes, world, members: this.#members, network: this.#network };
     const heal = await takeOver(played, loop);
-    if (played.world.own && this.#pool) takeOverClients(played.world.own, this.#pool);
+    if (played.state.own && this.#pool) takeOverClients(played.state.own, this.#pool);
     if (played.recording.end) context.onEnd(played.recording.end);
     this.#startSteps();
     return { ...played.records, heal };
@@ -215,7 +227,7 @@ export class StepLoopCluster implements LoopCluster {
 
   beginFaults(): void {
     this.#enter('faults');
-    this.#stallsUntilNs = Infinity;
+    this.#goroutineDelaysUntilNs = Infinity;
   }
 
   abandonRequests(): void {
@@ -264,13 +276,16 @@ export class StepLoopCluster implements LoopCluster {
       timeline.push(shortStepsFromNs, { fire: () => this.#shortenSteps() });
   }
 
-  /** Only the phase `faults` has the test's network, because liveness requires a good one. */
+  /**
+   * Switches to a phase. The test's network options apply only in the phase `faults`, because
+   * liveness can be required only on a good network.
+   */
   #enter(phase: Pace['phase']): void {
     const { network } = phase === 'faults' ? this.#options : defaultSimOptions;
     this.#pace.phase = phase;
     const { latencyMs, loss, duplicates, reordered, stragglers } = network;
     Object.assign(this.#conditions, { latencyMs, loss, duplicates, reordered, stragglers });
-    // Hunts draw the latency in steps, so it must shrink with them.
+    // Hunts draw the latency as a number of steps, so it must shrink when the steps do.
     if (this.#pace.isConfirmingStall)
       this.#conditions.latencyMs = defaultSimOptions.network.latencyMs;
   }
@@ -278,7 +293,7 @@ export class StepLoopCluster implements LoopCluster {
   #endFaults(): void {
     const { spec, timeline } = this.#context;
     const untilNs = timeline.nowNs() + 1e6 * stallsAfterFaultsMs(spec, this.#electionTimeoutMs);
-    this.#stallsUntilNs = Math.min(this.#stallsUntilNs, untilNs);
+    this.#goroutineDelaysUntilNs = Math.min(this.#goroutineDelaysUntilNs, untilNs);
     this.#enter('fault-free');
   }
 
@@ -343,7 +358,7 @@ export class StepLoopCluster implements LoopCluster {
 
   #createWorld(system: System): World {
     const { spec, spares, timeline } = this.#context;
-    const [network, t] = [this.#network, this.#electionTimeoutMs];
+    const [network, timeoutMs] = [this.#network, this.#electionTimeoutMs];
     const members = this.#members;
     const damaged = new DamagedNodes(members);
     const nodeOf = (name: string): LoopNode => this.#node(name);
@@ -378,7 +393,12 @@ export class StepLoopCluster implements LoopCluster {
         members,
         damaged,
         spares,
-        timing: { patienceMs: patience * t, pauseMs: pause * t, rejoinMs: rejoin * t, time },
+        timing: {
+          patienceMs: patience * timeoutMs,
+          pauseMs: pause * timeoutMs,
+          rejoinMs: rejoin * timeoutMs,
+          time,
+        },
         nodeOf,
         isResponsive: (name) => nodeOf(name).isResponsive,
       },
@@ -398,7 +418,7 @@ export class StepLoopCluster implements LoopCluster {
       open,
       servers: () => (this.#hasLeader ? this.#recorder.leaders() : world.nodes).filter(isUp),
       isUp,
-      isCalm: () => this.#pace.phase !== 'faults',
+      isFaultFree: () => this.#pace.phase !== 'faults',
       onMistake: (problem) => onBadInput(new BadInput(`${file}: ${problem}`)),
     });
   }

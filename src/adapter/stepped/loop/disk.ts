@@ -1,4 +1,4 @@
-/** The records of a node in the step loop. Each write is atomic, and they are synced in order. */
+/** The simulated disk of a node in the step loop: the timing of its syncs, and its faults. */
 
 import { describeDiscarded } from '#nemesis/world/discarded';
 import type { DiskReading } from '#nemesis/world/meters';
@@ -7,22 +7,25 @@ import { draw, mix, type Spread } from '../../../sim/mix.ts';
 import type { ProcessDisk } from '../../../sim/process.ts';
 import type { SimTimeline } from '../../../sim/timeline.ts';
 import { textOf } from '../payload.ts';
+import { RecordDisk, type RecordWrite } from '../record-disk.ts';
 
-interface Write {
+interface Write extends RecordWrite {
   readonly sequence: number;
-  readonly record: unknown;
-  readonly replaces: boolean;
 }
 
 export interface DiskParts {
+  /** The seed of the disk's random numbers. */
   readonly key: number;
   readonly timeline: SimTimeline;
   readonly fsyncMs: () => Spread;
-  /** All writes up to this one are durable. */
+  /** Called when all writes up to `sequence` have become durable. */
   onSynced(sequence: number, hasReplaced: boolean): void;
 }
 
-/** So that a crash can fall between two writes of one step. */
+/**
+ * One in this many syncs covers only the oldest write, so that a crash can fall between two writes
+ * of one step.
+ */
 const singleSyncOneIn = 4;
 
 const sizeOf = (writes: readonly Write[]): number =>
@@ -32,9 +35,8 @@ export class LoopDisk implements ProcessDisk {
   readonly isFailing = false;
   fsyncs = 0;
   readonly #parts: DiskParts;
-  #durable: unknown[] = [];
-  #unsynced: Write[] = [];
-  /** A crash abandons it. */
+  readonly #disk = new RecordDisk<Write>();
+  /** Identifies the sync in progress. A crash clears it, and that sync then never completes. */
   #sync: object | undefined;
   #slowMs = 0;
   #delayed = 0;
@@ -45,9 +47,9 @@ export class LoopDisk implements ProcessDisk {
     this.#parts = parts;
   }
 
-  /** A copy, for a start. */
+  /** A copy of the durable records, with which the node starts. */
   get records(): readonly unknown[] {
-    return [...this.#durable];
+    return [...this.#disk.durable];
   }
 
   get isTroubled(): boolean {
@@ -59,24 +61,26 @@ export class LoopDisk implements ProcessDisk {
     return { failed: 0, delayed, isWritten: this.#writes > 0, bytesAtRisk };
   }
 
-  /** Begins with these durable records. */
+  /** Sets the initial durable records, which the test's main phase has left. */
   restore(records: readonly unknown[]): void {
-    this.#durable = [...records];
+    this.#disk.durable = [...records];
     this.#writes = records.length;
   }
 
   write(write: Write): void {
     this.#writes += 1;
-    this.#unsynced.push(write);
+    this.#disk.unsynced.push(write);
     if (this.#sync === undefined) this.#startSync();
   }
 
-  /** Returns a description of what a power loss has discarded. */
+  /**
+   * Keeps or discards the unsynced writes. After a power loss, it returns a description of what was
+   * discarded.
+   */
   crash(unsynced: Unsynced): string | undefined {
-    const writes = this.#unsynced;
-    const torn = mix(this.#parts.key, -this.#writes) % (writes.length + 1);
-    [this.#sync, this.#unsynced] = [undefined, []];
-    this.#store(writes.slice(0, { kept: writes.length, lost: 0, torn }[unsynced]));
+    const writes = [...this.#disk.unsynced];
+    this.#sync = undefined;
+    this.#disk.crash(unsynced, mix(this.#parts.key, -this.#writes));
     if (unsynced === 'kept') return undefined;
     this.#bytesAtRisk = sizeOf(writes);
     const file = { path: 'wal', changes: writes.length, bytes: this.#bytesAtRisk };
@@ -102,21 +106,13 @@ export class LoopDisk implements ProcessDisk {
   }
 
   #endSync(bits: number): void {
-    const synced = this.#unsynced.splice(0, bits % singleSyncOneIn === 0 ? 1 : Infinity);
+    const synced = this.#disk.sync(bits % singleSyncOneIn === 0 ? 1 : Infinity);
     this.fsyncs += 1;
     this.#sync = undefined;
-    this.#store(synced);
-    if (this.#unsynced.length > 0) this.#startSync();
+    if (this.#disk.unsynced.length > 0) this.#startSync();
     this.#parts.onSynced(
       synced.at(-1)?.sequence ?? 0,
-      synced.some(({ replaces }) => replaces),
+      synced.some(({ replace }) => replace === true),
     );
-  }
-
-  #store(writes: readonly Write[]): void {
-    for (const { record, replaces } of writes) {
-      if (replaces) this.#durable = [];
-      this.#durable.push(record);
-    }
   }
 }

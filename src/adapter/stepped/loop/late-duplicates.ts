@@ -1,7 +1,8 @@
 /**
- * Delivers messages to a node a second time, after their context has ended. A random delay seldom
- * ends at a moment at which a stale message does harm. So the messages that once had an effect are
- * kept, across restarts too, and arrive when the node could mistake them for new ones.
+ * Delivers messages to a node a second time, long after the exchange to which they belonged. A
+ * random delay seldom ends at a moment when a stale message does harm. So the messages that once
+ * had an effect are kept, even across restarts, and arrive again when the node could mistake them
+ * for new ones.
  */
 
 import { happens, mix } from '../../../sim/mix.ts';
@@ -9,8 +10,8 @@ import { happens, mix } from '../../../sim/mix.ts';
 /** What the node did in the step in which it handled a message. */
 export type Consequence = 'response' | 'role' | 'snapshot' | 'write';
 
-/** By occasion: how many messages with each consequence arrive again. */
-const releases = {
+/** For each occasion, how many of the kept messages of each consequence are delivered again. */
+const redeliveryCounts = {
   request: { response: 4 },
   role: { role: 2 },
   start: { write: 2, snapshot: 1 },
@@ -18,9 +19,12 @@ const releases = {
 } as const satisfies Record<string, Partial<Record<Consequence, number>>>;
 
 /** A moment at which kept messages are delivered again. */
-export type Occasion = keyof typeof releases;
+export type Occasion = keyof typeof redeliveryCounts;
 
-/** For each consequence. A further message replaces a random one. */
+/**
+ * The maximum number of messages that are kept for each consequence. A further one replaces a
+ * random one.
+ */
 const keptMax = 32;
 
 export class LateDuplicates<Message> {
@@ -33,7 +37,10 @@ export class LateDuplicates<Message> {
   };
   #arrived: Message[] = [];
   #handled: readonly Message[] = [];
-  /** In this step. Each counts once, or duplicates that cause further ones could multiply. */
+  /**
+   * The occasions in this step. Each counts only once, or duplicates that cause further duplicates
+   * could multiply.
+   */
   readonly #occasions = new Set<Occasion>();
   #draws = 0;
 
@@ -45,7 +52,10 @@ export class LateDuplicates<Message> {
     this.#arrived.push(message);
   }
 
-  /** The effects from now on are those of the messages that have arrived. */
+  /**
+   * Begins a step, whose consequences are attributed to the messages that arrived since the last
+   * one.
+   */
   beginStep(): void {
     this.#handled = this.#arrived;
     this.#arrived = [];
@@ -60,12 +70,12 @@ export class LateDuplicates<Message> {
     }
   }
 
-  /** The messages that arrive again. `rate`: the fraction of occasions that have any. */
+  /** Returns the messages to deliver again. `rate` is the share of occasions that get any. */
   dueAt(occasion: Occasion, rate: number): readonly Message[] {
     if (this.#occasions.has(occasion)) return [];
     this.#occasions.add(occasion);
     if (!happens(rate, this.#draw(), 0)) return [];
-    return Object.entries(releases[occasion]).flatMap(([consequence, count]) => {
+    return Object.entries(redeliveryCounts[occasion]).flatMap(([consequence, count]) => {
       const old = this.#kept[consequence as Consequence].filter(
         (message) => !this.#handled.includes(message),
       );

@@ -1,22 +1,27 @@
-/** A node in the step loop: it drives the `SteppedReplica` of each incarnation. */
+/**
+ * One node in the step loop, the scheduler that advances stepped nodes at fixed intervals. It owns
+ * what outlives a crash: the disk, the clock and the clients' port. Each start creates a
+ * `SteppedReplica`, to which it passes the inputs, and whose writes, messages and replies it
+ * performs. A paused node queues its inputs, and loses none.
+ */
 
 import { crc32 } from 'node:zlib';
 import type { Unsynced } from '#nemesis/world/world';
 import type { ClientRequest } from '#packages/core/kv/command';
 import type { PeerMessage, ReplicaInput } from '../../../builtin/consensus/replica.ts';
 import { ClientPort } from '../../../builtin/sim/clients.ts';
-import { NodeClock, uptimeMsOf } from '../../../sim/clock.ts';
+import { NodeClock } from '../../../sim/clock.ts';
 import { countingRandom, mix, mixName } from '../../../sim/mix.ts';
 import type { Network } from '../../../sim/network.ts';
 import type { NodeEnd, SimProcess } from '../../../sim/process.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import type { SimProgram } from '../../../system-kind/sim-program.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
-import { clockSetupOf } from '../clock.ts';
+import { commonStartMs } from '../clock.ts';
 import { runningOf } from '../episode/running.ts';
 import type { EventEffect } from '../events.ts';
-import type { WorldNode } from '../explorer/node.ts';
-import type { Reports } from '../explorer/observing.ts';
+import type { EpisodeNode } from '../explorer/node.ts';
+import type { Reports } from '../explorer/node-reporter.ts';
 import type { NodeObserver } from '../observer.ts';
 import { summaryOf } from '../panic.ts';
 import { type Payload, textOf } from '../payload.ts';
@@ -28,6 +33,7 @@ import type { RoundTrips } from './round-trips.ts';
 export interface NodeParts {
   readonly id: string;
   readonly index: number;
+  /** The seed of the node's random numbers. */
   readonly key: number;
   readonly program: SimProgram;
   readonly context: LoopContext;
@@ -35,10 +41,11 @@ export interface NodeParts {
   readonly network: Network<PeerMessage>;
   readonly roundTrips: RoundTrips;
   readonly observer: NodeObserver;
-  /** The options that hold at present. */
+  /** Returns the simulation options that apply in the current phase. */
   readonly conditions: () => SimOptions;
+  /** The settings for delaying goroutines. */
   readonly stalls: ReplicaParts['stalls'];
-  /** Only for a program with its own clients: takes a message to one. */
+  /** Sends a message to one of the program's own clients. It is set only if the program has any. */
   readonly reply: ((node: string, client: string, body: Payload) => void) | undefined;
 }
 
@@ -47,7 +54,9 @@ interface Delivery {
   readonly message: PeerMessage;
 }
 
-/** An input, which gets its time when the node handles it. */
+/**
+ * An input that has arrived. It gets its time only when the node handles it, which a pause delays.
+ */
 type Arrival = (nowMs: number) => ReplicaInput;
 
 const tick: Arrival = (nowMs) => ({ kind: 'tick', nowMs });
@@ -57,17 +66,17 @@ export class LoopNode implements SimProcess {
   readonly clock: NodeClock;
   readonly disk: LoopDisk;
   readonly port: ClientPort;
-  /** For its next start. */
+  /** The settings with which the node will start next. */
   program: SimProgram;
   end: NodeEnd | undefined;
   starts = 0;
   replica: SteppedReplica | undefined;
   readonly #parts: NodeParts;
   readonly #duplicates: LateDuplicates<Delivery> | undefined;
-  /** Defined while it is paused. */
+  /** The inputs that have arrived during a pause. It is undefined unless the node is paused. */
   #backlog: Arrival[] | undefined;
   #lastRequest = 0;
-  /** Whether it starts without initial members. */
+  /** Whether the node joins an existing cluster, and so starts without initial members. */
   #joins: boolean;
 
   constructor(parts: NodeParts) {
@@ -77,7 +86,7 @@ export class LoopNode implements SimProcess {
     this.id = id;
     this.#joins = !context.nodes.includes(id);
     this.program = parts.program;
-    this.clock = new NodeClock(clockSetupOf(options).startMs ?? uptimeMsOf(mix(key, 1)));
+    this.clock = new NodeClock(commonStartMs);
     this.disk = new LoopDisk({
       key: mix(key, 2),
       timeline,
@@ -116,12 +125,15 @@ export class LoopNode implements SimProcess {
     this.#redeliver('start');
   }
 
-  /** Continues with the disk, the clock and the process that an episode has left. */
-  takeOver(node: WorldNode, reports: Reports | undefined): void {
+  /**
+   * Continues with the disk, the clock and the process that the test's main phase, an episode, has
+   * left.
+   */
+  takeOver(node: EpisodeNode, reports: Reports | undefined): void {
     this.starts = node.starts;
     this.program = { ...this.program, options: { ...node.options } };
     this.#joins ||= node.wasReplaced;
-    this.disk.restore(node.durable);
+    this.disk.restore(node.disk.durable);
     this.clock.jump(this.#stamp.timeNs, node.skewMs);
     if (node.isUp && reports) this.#connect(reports, runningOf(node));
   }
@@ -129,9 +141,8 @@ export class LoopNode implements SimProcess {
   #connect(reports: Reports, running?: Running): void {
     const { id, key, index, context, network, roundTrips, reply } = this.#parts;
     const { timing, options } = this.program;
-    const { startMs, hasTimers } = clockSetupOf(this.#parts.options);
     // Nodes that start in one step get different times, because a library may use that as its seed.
-    const headStartMs = startMs === undefined || running ? 0 : index;
+    const headStartMs = running ? 0 : index;
     this.replica = new SteppedReplica(
       {
         config: { self: id, members: this.#joins ? [] : context.nodes, timing },
@@ -148,7 +159,6 @@ export class LoopNode implements SimProcess {
         },
         exchange: roundTrips.attach(id, options),
         wake: () => undefined,
-        hasTimers,
         stalls: this.#parts.stalls,
         reply: reply && ((client, body) => reply(id, client, body)),
       },
@@ -160,7 +170,7 @@ export class LoopNode implements SimProcess {
   kill(unsynced: Unsynced): string | undefined {
     const discarded = this.disk.crash(unsynced);
     if (this.replica === undefined) return discarded;
-    this.#leave();
+    this.#disconnect();
     const loss = discarded !== undefined && { discarded };
     this.#parts.observer.witness({ kind: 'crash', ...this.#stamp, unsynced, ...loss });
     return discarded;
@@ -182,17 +192,18 @@ export class LoopNode implements SimProcess {
 
   setClock(set: (clock: NodeClock, trueNs: number) => void): void {
     set(this.clock, this.#parts.context.timeline.nowNs());
-    // Its next tick must not wait for a clock that was set back.
+    // Handling a tick now reschedules the next tick, which would otherwise be late if the clock was
+    // set back.
     this.#handle(tick);
   }
 
-  /** The program has responded to the inputs of a step. */
+  /** Performs the effects with which the program has responded to the inputs of a step. */
   perform(): void {
     this.#duplicates?.beginStep();
     this.tick();
   }
 
-  /** Submits the ticks that are due, and performs the effects that have come. */
+  /** Submits the ticks that are due, and performs the effects that have been received. */
   tick(): void {
     const { replica } = this;
     if (replica === undefined || this.#backlog !== undefined) return;
@@ -256,7 +267,7 @@ export class LoopNode implements SimProcess {
         const { sequence, records, supersedes } = effect;
         hash.number(crc32(textOf(records[0])));
         this.#duplicates?.caused('write');
-        this.disk.write({ sequence, record: records[0], replaces: supersedes !== undefined });
+        this.disk.write({ sequence, record: records[0], replace: supersedes !== undefined });
         observer.witness({ kind: 'write', ...this.#stamp, batch: sequence, records: 1 });
       } else if (effect.kind === 'send' && effect.message.kind === 'algorithm') {
         hash.number(timeline.nowNs() + index);
@@ -273,7 +284,7 @@ export class LoopNode implements SimProcess {
       if (!(panic instanceof Panic)) throw panic;
       const error = summaryOf(panic.message);
       this.disk.crash('kept');
-      this.#leave();
+      this.#disconnect();
       this.end = { ...this.#stamp, error, cause: 'system', isForGood: false };
       this.#parts.observer.witness({ kind: 'ended', ...this.#stamp, error });
       this.#parts.context.onEnd(this.end);
@@ -281,7 +292,7 @@ export class LoopNode implements SimProcess {
     }
   }
 
-  #leave(): void {
+  #disconnect(): void {
     const { id, index, network, roundTrips } = this.#parts;
     [this.replica, this.#backlog] = [undefined, undefined];
     roundTrips.detach(id);

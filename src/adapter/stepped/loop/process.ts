@@ -21,14 +21,15 @@ export interface Listener {
   read(stdout: string): void;
   print(stderr: string): void;
   assert(assertion: Assertion): void;
-  /** It has exited, or could not be started. */
+  /** Called when the process has exited, or could not be started. */
   ended(exit: { readonly code: number; readonly reason?: string }): void;
   timedOut(seconds: number): void;
 }
 
 /**
- * One thread spares Go its idle spinning, and a fixed hash seed makes Python's sets repeat.
- * Buffered output would appear in a later step.
+ * The default environment of a program. With one thread, Go does not spin while idle. A fixed hash
+ * seed makes the order of Python's sets deterministic. Buffered output would appear in a later
+ * step.
  */
 const environment = {
   GOMAXPROCS: '1',
@@ -37,12 +38,22 @@ const environment = {
   ...defaultCompileCache,
 };
 
-/** Polls are counted instead of time, which passes also while the harness is suspended. */
+/**
+ * The interval of the watchdog. It counts polls instead of measuring time, because time also passes
+ * while the harness is suspended.
+ */
 const pollMs = 250;
-/** In seconds. The first response includes the start of a runtime. */
+/**
+ * Time limits in seconds. `first` is for the first response, which includes the start of the
+ * language's runtime. If a response takes longer than `unguarded`, a guardian is started (see
+ * `#guard`).
+ */
 const limits = { first: 60, unguarded: 1 };
 
-/** Code without an SDK may write a line at every evaluation. */
+/**
+ * A process is not reused once its file of assertions exceeds this size. Code without an SDK may
+ * write a line at every evaluation.
+ */
 const assertionBytesMax = 2 ** 24;
 
 const running = new Set<OrdinaryProcess>();
@@ -53,23 +64,26 @@ function closeAll(): void {
 
 /** A stepped program's process outside the simulated runtime. */
 export class OrdinaryProcess {
-  /** Undefined between two tests. */
+  /** The current listener, which is undefined between two tests. */
   #listener: Listener | undefined;
   readonly #child: Child;
   readonly #stderr = new StderrFile();
   readonly #assertions = new AssertionFile();
-  /** The SDKs report an assertion as false only once per process, so later tests would pass. */
+  /**
+   * Whether an assertion has been false. The SDKs report that only once per process, so later tests
+   * in this process would pass.
+   */
   #hasFalseAssertion = false;
   readonly #timer = setInterval(() => this.#poll(), pollMs).unref();
-  /** Undefined unless a response is due. */
-  #polls: number | undefined;
-  #owed = 0;
+  /** The number of polls since the last sign of progress, or undefined if no response is due. */
+  #pollsWithoutProgress: number | undefined;
+  #dueResponses = 0;
   #hasResponded = false;
   #guardian: Promise<Guardian | undefined> | undefined;
 
   constructor(program: Program, env: object | undefined) {
     const [file = '', ...args] = tracedWords(env, program) ?? wordsOf(program);
-    // In its own process group, so that Ctrl-C does not look like a crash.
+    // The program gets its own process group, so that Ctrl-C does not look like a crash.
     const child = spawn(file, args, {
       cwd: program.cwd,
       env: { ...environment, ...process.env, ...env, ...this.#assertions.variables },
@@ -84,29 +98,30 @@ export class OrdinaryProcess {
     const preamble = new Preamble((text) => this.#listener?.print(text));
     child.stdout.setEncoding('utf8').on('data', (text: string) => this.#read(preamble.strip(text)));
     child.on('error', ({ message }) => this.#ended({ code: 127, reason: message }));
-    // Its children would keep the pipes open.
+    // The rest of the process group is killed, because the program's children would keep the pipes
+    // open.
     child.on('exit', () => this.#kill());
     child.on('close', (code, signal) =>
       this.#ended({ code: code ?? 1, ...(signal && { reason: `killed by ${signal}` }) }),
     );
   }
 
-  /** Whether it can serve another test. */
+  /** Whether the process can serve another test. */
   get isUsable(): boolean {
-    const isSpent = this.#hasFalseAssertion || this.#assertions.bytes > assertionBytesMax;
-    return running.has(this) && this.#polls === undefined && !isSpent;
+    const mustBeReplaced = this.#hasFalseAssertion || this.#assertions.bytes > assertionBytesMax;
+    return running.has(this) && this.#pollsWithoutProgress === undefined && !mustBeReplaced;
   }
 
-  /** Without a listener, it does not keep the harness alive. */
+  /** Sets or removes the listener. Without one, the process does not keep the harness alive. */
   listen(listener: Listener | undefined): void {
     const { stdin, stdout } = this.#child;
     this.#listener = listener;
     for (const handle of [this.#child, stdin, stdout]) handle[listener ? 'ref' : 'unref']();
   }
 
-  /** Each of the text's `lines` is due a response. */
+  /** Sends text to the program, and expects `lines` lines in response. */
   write(text: string, lines = 1): void {
-    [this.#polls, this.#owed] = [0, lines];
+    [this.#pollsWithoutProgress, this.#dueResponses] = [0, lines];
     this.#child.stdin.write(text);
   }
 
@@ -128,7 +143,7 @@ export class OrdinaryProcess {
     try {
       if (pid !== undefined) process.kill(-pid, 'SIGKILL');
     } catch {
-      // The group is empty, or the platform has none.
+      // The process group is empty, or the platform has no process groups.
       this.#child.kill('SIGKILL');
     }
   }
@@ -136,8 +151,11 @@ export class OrdinaryProcess {
   #read(text: string): void {
     if (this.#listener === undefined) return this.close();
     for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1))
-      [this.#polls, this.#hasResponded] = [--this.#owed > 0 ? 0 : undefined, true];
-    this.#listener.print(this.#stderr.read(this.#polls === undefined));
+      [this.#pollsWithoutProgress, this.#hasResponded] = [
+        --this.#dueResponses > 0 ? 0 : undefined,
+        true,
+      ];
+    this.#listener.print(this.#stderr.read(this.#pollsWithoutProgress === undefined));
     this.#readAssertions();
     this.#listener.read(text);
   }
@@ -160,9 +178,9 @@ export class OrdinaryProcess {
   }
 
   #poll(): void {
-    if (this.#polls === undefined) return;
-    this.#polls += 1;
-    const [seconds, listener] = [(this.#polls * pollMs) / 1000, this.#listener];
+    if (this.#pollsWithoutProgress === undefined) return;
+    this.#pollsWithoutProgress += 1;
+    const [seconds, listener] = [(this.#pollsWithoutProgress * pollMs) / 1000, this.#listener];
     listener?.print(this.#stderr.read(false));
     if (seconds >= limits.unguarded) this.#guardian ??= this.#guard();
     if (seconds < Math.max(readBusySeconds(), this.#hasResponded ? 0 : limits.first)) return;
@@ -171,7 +189,10 @@ export class OrdinaryProcess {
     listener?.timedOut(seconds);
   }
 
-  /** A program in an endless loop would not notice that the harness has died. */
+  /**
+   * Starts a guardian, which kills the program if the harness dies. A program in an endless loop
+   * would not notice that by itself.
+   */
   async #guard(): Promise<Guardian | undefined> {
     const guardian = await startGuardian().catch(() => undefined);
     const { pid } = this.#child;

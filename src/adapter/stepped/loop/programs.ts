@@ -1,4 +1,7 @@
-/** Starts the processes of one test of the step loop. */
+/**
+ * Starts the processes of a stepped program for one test or search. Starting a process costs more
+ * than most tests, so one that has not failed stays idle afterwards, and the next test reuses it.
+ */
 
 import { type Assertion, isBroken, outcomeKey } from '#checkers/assertions';
 import { afterCommand, perCommand } from '#packages/core/command-scope';
@@ -6,54 +9,63 @@ import { getOrCreate } from '#packages/core/maps';
 import { describeExit } from '../../../sim/runtime/exit-reason.ts';
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
 import type { Program } from '../builds.ts';
-import { ProgramEnd, type ProgramHooks, type RunningProgram } from '../program.ts';
+import { type ProgramHooks, ProgramPipes, type RunningProgram } from '../program.ts';
 import { SimulatedProgram } from '../simulated-program.ts';
 import type { SteppedSystem } from '../system.ts';
 import { type Listener, OrdinaryProcess } from './process.ts';
 
-/** A new process now and then bounds what a program leaks from test to test. */
+/**
+ * A process is replaced after this many tests, which bounds what a program can leak between tests.
+ */
 const testsPerProcess = 2000;
 
-/** Outside a command, nothing else tells that no further test will come. */
+/**
+ * An idle process is closed after this time. This matters when tests run outside a command, whose
+ * end would otherwise close the process.
+ */
 const idleMs = 5000;
 
-interface Spare {
+interface IdleProcess {
   readonly process: OrdinaryProcess;
-  /** The JSON of the variables that were added to its environment. */
+  /** The JSON of the variables that were added to the process's environment. */
   readonly env: string;
   readonly tests: number;
   readonly timer?: NodeJS.Timeout;
 }
 
-const spares = perCommand(() => {
-  const idle = new Map<Program, Spare>();
+const idleProcesses = perCommand(() => {
+  const idle = new Map<Program, IdleProcess>();
   afterCommand(() => {
     for (const { process } of idle.values()) process.close();
   });
   return idle;
 });
 
-/** Closes the spare process, unless it is usable with the variables `env`. */
-function take(program: Program, env?: string): Spare | undefined {
-  const spare = spares().get(program);
-  spares().delete(program);
-  clearTimeout(spare?.timer);
-  if (spare?.process.isUsable && spare.env === env) return spare;
-  spare?.process.close();
+/**
+ * Removes the program's idle process, and returns it if it is usable and has the variables `env`.
+ * Otherwise the process is closed.
+ */
+function takeIdle(program: Program, env?: string): IdleProcess | undefined {
+  const idle = idleProcesses().get(program);
+  idleProcesses().delete(program);
+  clearTimeout(idle?.timer);
+  if (idle?.process.isUsable && idle.env === env) return idle;
+  idle?.process.close();
   return undefined;
 }
 
-function keep(program: Program, { process, env, tests }: Spare): void {
+function keepIdle(program: Program, { process, env, tests }: IdleProcess): void {
   if (!process.isUsable || tests >= testsPerProcess) return process.close();
-  take(program);
+  takeIdle(program);
   process.listen(undefined);
-  const timer = setTimeout(() => take(program), idleMs).unref();
-  spares().set(program, { process, env, tests, timer });
+  const timer = setTimeout(() => takeIdle(program), idleMs).unref();
+  idleProcesses().set(program, { process, env, tests, timer });
 }
 
 /**
- * What the shared processes of each program have asserted in this thread, except violations. The
- * SDKs report each outcome once per process, perhaps in a search or in a run that is discarded.
+ * The assertion outcomes, except violations, that each program's shared processes have reported in
+ * this thread. The SDKs report each outcome only once per process, perhaps in a search or a
+ * discarded run, so later tests get them from here.
  */
 const outcomes = perCommand(() => new Map<Program, Map<string, Assertion>>());
 
@@ -61,27 +73,30 @@ const outcomesOf = (program: Program) => getOrCreate(outcomes(), program, () => 
 
 export interface Borrowed {
   readonly process: OrdinaryProcess;
-  /** Whether it has served an earlier test or search. */
-  readonly isReused: boolean;
   readonly listen: (listener: Listener) => void;
-  /** `isSound`: the program has not failed, so the process may serve again. */
-  readonly release: (isSound: boolean) => void;
+  /**
+   * Gives the process back. `isHealthy` says that the program has not failed, so the process may be
+   * reused.
+   */
+  readonly release: (isHealthy: boolean) => void;
 }
 
-/** Starts a process of the program. If it `isShared`, it may be that of an earlier test. */
+/**
+ * Returns a process of the program. If `isShared` is true, it may be reused from an earlier test.
+ */
 export function borrowProcess(
   program: Program,
   env: object | undefined,
   isShared: boolean,
 ): Borrowed {
   const variables = JSON.stringify(env ?? {});
-  const { process, tests } = (isShared ? take(program, variables) : undefined) ?? {
+  const { process, tests } = (isShared ? takeIdle(program, variables) : undefined) ?? {
     process: new OrdinaryProcess(program, env),
     tests: 0,
   };
-  const release = (isSound: boolean): void =>
-    isShared && isSound
-      ? keep(program, { process, env: variables, tests: tests + 1 })
+  const release = (isHealthy: boolean): void =>
+    isShared && isHealthy
+      ? keepIdle(program, { process, env: variables, tests: tests + 1 })
       : process.close();
   const listen = (listener: Listener): void =>
     process.listen({
@@ -92,7 +107,7 @@ export function borrowProcess(
         listener.assert(assertion);
       },
     });
-  return { process, isReused: tests > 0, listen, release };
+  return { process, listen, release };
 }
 
 function ordinaryProgram(
@@ -101,9 +116,8 @@ function ordinaryProgram(
   hooks: ProgramHooks,
   isShared: boolean,
 ): RunningProgram {
-  const { process, isReused, listen, release } = borrowProcess(program, env, isShared);
-  const end = new ProgramEnd(hooks, (line) => process.write(line));
-  end.isReused = isReused;
+  const { process, listen, release } = borrowProcess(program, env, isShared);
+  const end = new ProgramPipes(hooks, (line) => process.write(line));
   if (isShared || hasSearched)
     for (const earlier of outcomesOf(program).values()) hooks.output.assert(undefined, earlier);
   listen({

@@ -1,4 +1,9 @@
-/** The processes of one test of the step loop, and the round trips to them. */
+/**
+ * Owns the program's processes in one test, and performs the round trips to them. A round trip
+ * sends one line with the queued inputs, and receives one line of effects. An `Exchange` holds the
+ * queue of one process. All nodes of a build share a process, unless the test is `isolated`, which
+ * gives each start of a node its own.
+ */
 
 import type { LoopContext } from '../../../system-kind/step-loop.ts';
 import { type Program, programFor } from '../builds.ts';
@@ -18,7 +23,7 @@ export class RoundTrips {
   readonly #context: LoopContext;
   readonly #hooks: ProgramHooks;
   readonly #isIsolated: boolean;
-  /** By node, or by build if they share it. */
+  /** The running programs: by node if each has its own process, and otherwise by build. */
   readonly #programs = new Map<string | Program, RunningProgram>();
   #wait: (PromiseWithResolvers<void> & { pending: number }) | undefined;
   #failure: Error | undefined;
@@ -27,7 +32,7 @@ export class RoundTrips {
     this.#stepped = stepped;
     this.#context = context;
     this.output = output;
-    // The simulated runtime has no real clock, and its own watchdog.
+    // The simulated runtime has no real clock to measure with, and it has its own watchdog.
     this.counts = new InputCounts(context.simulation && (() => 0));
     this.#isIsolated = context.spec.sim?.stepLoop?.isolated === true;
     this.trace = traceRecorder(context.spec.env, () => context.timeline.nowNs());
@@ -63,8 +68,8 @@ export class RoundTrips {
     this.#programs.delete(node);
   }
 
-  close(isSound: boolean): void {
-    for (const program of this.#programs.values()) program.close(isSound && !this.#failure);
+  close(isHealthy: boolean): void {
+    for (const program of this.#programs.values()) program.close(isHealthy && !this.#failure);
     this.#programs.clear();
   }
 
@@ -73,14 +78,16 @@ export class RoundTrips {
     if (this.#failure) throw this.#failure;
   }
 
-  /** The exchanges that have queued inputs. */
+  /** Returns the exchanges that have queued inputs. */
   due(): readonly Exchange[] {
     const due: Exchange[] = [];
     for (const { exchange } of this.#programs.values()) if (exchange.hasInputs) due.push(exchange);
     return due;
   }
 
-  /** Sends their inputs, and resolves once every process has returned its effects. */
+  /**
+   * Sends the inputs of these exchanges, and resolves once every process has returned its effects.
+   */
   run(due: readonly Exchange[]): Promise<void> {
     const { spec, timeline, simulation } = this.#context;
     const wait = { ...Promise.withResolvers<void>(), pending: due.length };

@@ -1,9 +1,12 @@
 /**
- * Decides which steps are short in a run that confirms a stall. Stalled nodes often respond to each
- * other without end, and short steps would multiply the cost of that, so messages have a budget.
+ * Decides which steps are short when a run with a liveness failure is repeated to rule out long
+ * steps as its cause. Stalled nodes often respond to each other without end, and short steps would
+ * multiply the cost of that, so messages have a budget.
  */
 
-/** A token bucket. Heartbeats and probes need less than its rate. */
+/**
+ * The budget of messages, as a token bucket. Heartbeats and probes need less than its refill rate.
+ */
 const messageBudget = { most: 2000, perTimeout: 200 };
 
 export class ShortSteps {
@@ -15,7 +18,10 @@ export class ShortSteps {
     this.#timeoutNs = electionTimeoutMs * 1e6;
   }
 
-  /** `messages` counts those of the whole test. */
+  /**
+   * Returns whether the budget allows a short step. `messages` is the test's total number of
+   * messages.
+   */
   allows(nowNs: number, messages: number): boolean {
     const last = this.#last ?? { nowNs, messages };
     const earned = (messageBudget.perTimeout * (nowNs - last.nowNs)) / this.#timeoutNs;

@@ -1,6 +1,7 @@
 /**
- * The stderr of a stepped program, as an unlinked file. When a response arrives, the file has all
- * that was printed before it. A pipe could deliver those lines in a later step, or the next test.
+ * Captures the stderr of a stepped program in an unlinked file. When a response arrives, the file
+ * has everything that was printed before it. A pipe could deliver those lines in a later step, or
+ * in the next test.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -24,8 +25,9 @@ export class StderrFile {
   }
 
   /**
-   * Returns the new text. Truncation could lose a concurrent write, so it waits until the program
-   * `isIdle`, or has printed more than a step may.
+   * Returns the text that was printed since the last call. Truncating the file could lose a
+   * concurrent write, so that is done only if the program `isIdle`, or has printed more than a step
+   * may.
    */
   read(isIdle: boolean): string {
     let text = '';

@@ -1,6 +1,8 @@
 /**
  * The step loop. Between two steps, the network, the disks and the clients queue inputs for the
  * nodes. A step exchanges those for effects, while virtual time stands still.
+ *
+ * The test ends early, with a liveness failure, if the nodes send messages without bound.
  */
 
 import type { Stall } from '../../../system-kind/stall.ts';
@@ -16,7 +18,7 @@ export interface StepParts {
   readonly nodes: readonly LoopNode[];
   readonly roundTrips: RoundTrips;
   readonly pace: Pace;
-  /** The network's live counter. */
+  /** The network's counter of messages, which it keeps updating. */
   readonly traffic: { readonly messages: number };
 }
 
@@ -50,7 +52,7 @@ export class Steps {
     // 3. Send each process its inputs, and wait for all effects.
     this.#lastRoundTripNs = timeline.nowNs();
     const performed = roundTrips.run(due).then(() => {
-      // 4. Perform them in the order of the nodes, whether or not those share a process.
+      // 4. Perform the effects in the order of the nodes, whether or not those share a process.
       for (const node of nodes) node.perform();
       this.#scheduleNext();
     });
@@ -59,9 +61,8 @@ export class Steps {
 
   #runawayTraffic(): Stall | undefined {
     const { context, pace, traffic } = this.#parts;
-    const { bootClocks, workBudget } = context.spec.sim ?? {};
-    // A repro of release 0.9 or earlier has `bootClocks`, and must keep its execution.
-    if (pace.phase !== 'fault-free' || bootClocks) {
+    const { workBudget } = context.spec.sim ?? {};
+    if (pace.phase !== 'fault-free') {
       this.#growth = undefined;
       return undefined;
     }
@@ -70,7 +71,10 @@ export class Steps {
     return this.#growth.step(now, pace.stepMs, context.operations);
   }
 
-  /** Whether to skip this round trip, which costs more than a few ticks are worth. */
+  /**
+   * Returns whether to skip this round trip. One that carries only ticks can wait a little for
+   * another input, because round trips are costly.
+   */
   #canWait(due: readonly Exchange[]): boolean {
     const { context, nodes, pace, traffic } = this.#parts;
     const nowNs = context.timeline.nowNs();

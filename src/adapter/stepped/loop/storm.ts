@@ -1,43 +1,56 @@
-/** Detects a message storm in the step loop. */
+/**
+ * Detects a message storm in the step loop: nodes that send so many messages that the test would
+ * never end. It is reported as a liveness failure (`Stall`). `workBudget` is the user's factor for
+ * all limits.
+ */
 
 import type { Stall } from '../../../system-kind/stall.ts';
 
-/** A token bucket. Correct nodes send a few messages per step, and more to catch up. */
+/**
+ * The budget of messages, as a token bucket. Correct nodes send a few messages per step, and more
+ * to catch up.
+ */
 const messageBudget = { most: 100_000, perStep: 200 };
 
 /**
- * Messages multiply if, while the bucket drains, this many steps each exceed the busiest one before
- * by `factor`. A healed link or a new leader causes only a few such steps. The last must also have
- * more messages than replicating every operation again explains.
+ * The thresholds for messages that multiply. While the bucket drains, more than `peaks` steps must
+ * each exceed the previous peak of messages per step by `factor`; a healed link or a new leader
+ * causes only a few such steps. The last of them must also have more messages than replicating
+ * every operation again would explain.
  */
-const explosion = { records: 4, factor: 1.5, messages: 4000, perOperationAndNode: 20 };
+const explosion = { peaks: 4, factor: 1.5, messages: 4000, perOperationAndNode: 20 };
 
 export class StormWatch {
   readonly #workBudget: number;
   readonly #replications: () => number;
-  /** The last time at which the bucket was full, and the steps since then. */
-  #full = { timeNs: 0, messages: 0, steps: 0 };
-  /** The steps since then that have exceeded the record before, and the messages of the last. */
-  #records = { count: 0, messages: 0 };
+  /** The time and the total of messages when the bucket was last full, and the steps since then. */
+  #lastFullBucket = { timeNs: 0, messages: 0, steps: 0 };
+  /**
+   * How many steps have set a new peak since the bucket was full, and the number of messages at the
+   * latest peak.
+   */
+  #peaks = { count: 0, messages: 0 };
   #messages = 0;
 
-  /** `replications` returns the operations so far, times the nodes. */
+  /** `replications` returns the number of operations so far, multiplied by the number of nodes. */
   constructor(replications: () => number, workBudget = 1) {
     this.#replications = replications;
     this.#workBudget = workBudget;
   }
 
-  /** Counts a step, and returns the storm if there is one. `messages`: those of the whole test. */
+  /**
+   * Counts a step, and returns the storm if there is one. `messages` is the test's total so far.
+   */
   step(untilNs: number, messages: number): Stall | undefined {
-    const full = this.#full;
+    const full = this.#lastFullBucket;
     const sent = messages - full.messages;
     full.steps += 1;
     const excess = sent / this.#workBudget - full.steps * messageBudget.perStep;
     const inStep = messages - this.#messages;
     this.#messages = messages;
     if (excess <= 0) {
-      this.#full = { timeNs: untilNs, messages, steps: 0 };
-      this.#records = { count: 0, messages: 0 };
+      this.#lastFullBucket = { timeNs: untilNs, messages, steps: 0 };
+      this.#peaks = { count: 0, messages: 0 };
       return undefined;
     }
     if (excess <= messageBudget.most && !this.#isExploding(inStep)) return undefined;
@@ -46,23 +59,24 @@ export class StormWatch {
   }
 
   #isExploding(inStep: number): boolean {
-    if (inStep < explosion.factor * this.#records.messages) return false;
-    this.#records = { count: this.#records.count + 1, messages: inStep };
-    if (this.#records.count <= explosion.records) return false;
+    if (inStep < explosion.factor * this.#peaks.messages) return false;
+    this.#peaks = { count: this.#peaks.count + 1, messages: inStep };
+    if (this.#peaks.count <= explosion.peaks) return false;
     const explained = explosion.messages + explosion.perOperationAndNode * this.#replications();
     return inStep > this.#workBudget * explained;
   }
 }
 
 /**
- * Traffic is runaway if it rises in each of this many windows, by `factor` in their second half,
- * and reaches this many messages. A window lasts `timeouts` election timeouts.
+ * Traffic counts as runaway if its rate rises in each of `windows` windows, grows by `factor` in
+ * the second half of them, and totals at least `messages`. A window lasts `timeouts` election
+ * timeouts.
  */
 const growth = { windows: 8, timeouts: 2, factor: 1.5, messages: 10_000 };
 
 /**
- * Traffic may also grow while a correct node catches up. For each entry, that can take a round trip
- * back, one forward, and a write.
+ * The steps per operation for which growing traffic is excused, because a correct node may be
+ * catching up. Each entry can take one round trip to go back, one to go forward, and a write.
  */
 const catchUpStepsPerOperation = 5;
 
@@ -87,7 +101,7 @@ export class GrowthWatch {
     this.#leastMessages = growth.messages * workBudget;
   }
 
-  /** Takes a step without faults, and returns the storm if there is one. */
+  /** Counts a step without faults, and returns the storm if there is one. */
   step(now: TrafficReading, stepMs: number, operations: () => number): Stall | undefined {
     const last = this.#rising.at(-1);
     if (last && now.timeNs < last.timeNs + this.#windowNs) return undefined;

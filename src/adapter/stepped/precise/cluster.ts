@@ -1,4 +1,9 @@
-/** Stepped nodes on the driver, network and write-ahead log of the built-in algorithms. */
+/**
+ * The cluster of the precise simulator, which is the scheduler that models latency and disk errors.
+ * It runs stepped nodes on the driver, network and write-ahead log of the built-in algorithms
+ * (`PortableCluster`), with a `SteppedReplica` in place of an algorithm. `stalls` are injected
+ * delays of goroutines.
+ */
 
 import { BadInput } from '#packages/core/errors';
 import { getOrCreate } from '#packages/core/maps';
@@ -17,7 +22,7 @@ import type { Options } from '../../system.ts';
 import { type Program, programFor } from '../builds.ts';
 import { ClientPool } from '../clients/pool.ts';
 import { serverOf } from '../clients/server.ts';
-import { type ClockSetup, clockSetupOf } from '../clock.ts';
+import { commonStartMs } from '../clock.ts';
 import { messageTypesIn } from '../message-types.ts';
 import { NodeObserver } from '../observer.ts';
 import { ProgramOutput } from '../output.ts';
@@ -29,29 +34,30 @@ import { SimulatedProgram } from '../simulated-program.ts';
 import type { SteppedSystem } from '../system.ts';
 import { type TraceRecorder, traceRecorder } from '../trace/recorder.ts';
 
-/** So that time passes while a node keeps sending messages to itself. */
+/**
+ * The minimum length of a step, so that time passes while a node keeps sending messages to itself.
+ */
 const shortestStepNs = 1000;
 
 export class SteppedCluster {
   readonly cluster: PortableCluster;
-  /** Of the build with which the nodes start. */
+  /** The process of the build with which the nodes start. */
   readonly program: SimulatedProgram;
   readonly output: ProgramOutput;
   readonly trace: TraceRecorder | undefined;
   readonly events: SimulatedEvents;
   readonly observer: NodeObserver;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
-  /** Defined if the program has its own clients. */
+  /** The program's own clients, if it has any. */
   readonly pool: ClientPool | undefined;
-  /** Of the latest request. */
+  /** The ID of the latest request. */
   lastId = 0;
-  /** By node: that of its latest process. */
+  /** The replica of each node's latest incarnation. */
   readonly #replicas = new Map<string, SteppedReplica>();
   readonly #programs = new Map<Program, SimulatedProgram>();
   readonly #erased = new Set<string>();
   readonly #stepped: SteppedSystem;
   readonly #context: SimulatedContext;
-  readonly #clocks: ClockSetup;
   readonly #stalls: ReplicaParts['stalls'];
 
   constructor(stepped: SteppedSystem, context: SimulatedContext) {
@@ -64,9 +70,8 @@ export class SteppedCluster {
       logOf: (node) => this.observer.logOf(node),
       nowNs: () => simulation.timeline.nowNs(),
       assertions: simulation.assertions,
-      hasUnmarkedCleanup: stepped.hasUnmarkedCleanup,
+      spool: simulation.spool,
     });
-    this.#clocks = clockSetupOf(options);
     this.#stalls = stepped.stalls?.(() =>
       simulation.timeline.nowNs() < simulation.stallsUntilNs
         ? simulation.environment.goroutines
@@ -79,6 +84,7 @@ export class SteppedCluster {
       roleIn: roleReaderFor(stepped.sources, context.inferred),
       record: simulation.record,
       capture: simulation.network.capture,
+      spool: simulation.spool,
       hasClients: stepped.clientNetwork !== undefined,
       printsEvents: true,
       electionTimeoutMs: program.timing.electionTimeoutMs,
@@ -102,7 +108,7 @@ export class SteppedCluster {
         ...nodeParts,
         external: {
           timeline: simulation.timeline,
-          clockStartMs: this.#clocks.startMs,
+          clockStartMs: commonStartMs,
           typesOf: messageTypesIn(stepped.system),
           createReplica: (setup, wake) => this.#createReplica(setup, wake),
           witness: (event) => this.#onEvent(event),
@@ -117,13 +123,13 @@ export class SteppedCluster {
     return this.nodes.get(this.cluster.node(name).id) as SimulatedNode;
   }
 
-  /** Makes a stopped node start without records or members. */
+  /** Erases a stopped node, so that it starts without records or members. */
   erase(name: string): void {
     this.cluster.node(name).disk.unlink();
     this.#erased.add(name);
   }
 
-  /** The nodes of one build share a process. */
+  /** Returns the process for a node with these options. All nodes of one build share a process. */
   #programFor(options: unknown): SimulatedProgram {
     const program = programFor(this.#stepped, options);
     return getOrCreate(this.#programs, program, () =>
@@ -131,7 +137,7 @@ export class SteppedCluster {
     );
   }
 
-  /** Inputs collect until the next multiple of `stepMs`. */
+  /** Starts the program's process. Its inputs are queued until the next multiple of `stepMs`. */
   #startProgram(stepped: SteppedSystem): SimulatedProgram {
     const { simulation, nodes, spares = [], shortStepsFromNs = Infinity } = this.#context;
     const { stepMs = 0 } = simulation.environment as SimOptions;
@@ -217,15 +223,14 @@ export class SteppedCluster {
     simulation.logs.set(id, log);
     for (const { exchange } of this.#programs.values()) exchange.detach(id);
     const reports = this.observer.started(id);
-    const isFounder = nodes.includes(id) && !this.#erased.has(id);
-    const config = { ...setup.config, members: isFounder ? nodes : [] };
+    const isInitialMember = nodes.includes(id) && !this.#erased.has(id);
+    const config = { ...setup.config, members: isInitialMember ? nodes : [] };
     const replica = new SteppedReplica(
       { ...setup, config },
       {
         ...reports,
         exchange: this.#programFor(setup.options).exchange,
         wake,
-        hasTimers: this.#clocks.hasTimers,
         stalls: this.#stalls,
         reply: this.pool?.reply.bind(this.pool, id),
         wakeAfter: (ms) => {
@@ -244,7 +249,7 @@ export class SteppedCluster {
   }
 
   #onEvent(event: SimEvent): void {
-    // The log's own seal.
+    // A write without records is a seal, which the write-ahead log adds by itself.
     if (event.kind === 'write' && event.records === 0) return;
     if (event.kind === 'fsync') this.node(event.node).disk.fsyncs += 1;
     if (event.kind === 'crash') this.events.stopped(event.node, event.timeNs);

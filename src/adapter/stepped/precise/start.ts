@@ -1,4 +1,8 @@
-/** Starts simulated stepped nodes, with the clients and the operator of any adapter. */
+/**
+ * Starts stepped nodes in the precise simulator, which is the scheduler that models latency and
+ * disk errors. The running system has the same clients, and the same requests for transfers and
+ * membership changes, as that of any other adapter.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +10,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { World } from '#nemesis/world/world';
 import { HarnessFailure } from '#packages/core/errors';
 import { PortableCluster } from '../../../builtin/sim/cluster.ts';
-import type { SimOptions } from '../../../sim/test-options.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../../system-kind/simulated-system.ts';
 import { awaitsRequest, electionTimeoutOf } from '../../events.ts';
 import { isLeaderless } from '../../groups.ts';
@@ -24,8 +27,8 @@ import {
 } from '../world.ts';
 import { SteppedCluster } from './cluster.ts';
 
-/** In election timeouts. */
-const poll = 0.1;
+/** The interval at which the start checks for a leader, in election timeouts. */
+const pollTimeouts = 0.1;
 
 const accessTo = (stepped: SteppedCluster, { cluster } = stepped): Access => ({
   nextId: () => ++stepped.lastId,
@@ -40,7 +43,7 @@ const accessTo = (stepped: SteppedCluster, { cluster } = stepped): Access => ({
 function worldOf(system: System, stepped: SteppedCluster, context: SimulatedContext): World {
   const { cluster, events } = stepped;
   const options = context.options as Options;
-  const t = electionTimeoutOf(system, options);
+  const timeoutMs = electionTimeoutOf(system, options);
   return steppedWorld(cluster.world, {
     ...PortableCluster.accessTo(cluster),
     system,
@@ -48,7 +51,7 @@ function worldOf(system: System, stepped: SteppedCluster, context: SimulatedCont
     recorder: events.recorder,
     writers: stepped.observer.writers,
     spares: context.spares,
-    timing: { patienceMs: 10 * t, pauseMs: t / 4, rejoinMs: t },
+    timing: { patienceMs: 10 * timeoutMs, pauseMs: timeoutMs / 4, rejoinMs: timeoutMs },
     nodeOf: (name) => cluster.node(name),
     isResponsive: (name) => stepped.node(name).isResponsive,
     erase: (name) => stepped.erase(name),
@@ -56,20 +59,20 @@ function worldOf(system: System, stepped: SteppedCluster, context: SimulatedCont
 }
 
 /**
- * Waits for the first leader, a crash, a violation, or nodes that await a request. Else rejects
- * with BadInput.
+ * Waits until a node leads or crashes, an invariant is violated, or the nodes await a request.
+ * Rejects with BadInput if none of that happens in time.
  */
 async function untilLeading(
   { system, file }: SteppedSystem,
   { cluster, program, events }: SteppedCluster,
   { options, seed, simulation }: SimulatedContext,
 ): Promise<void> {
-  const pollMs = poll * electionTimeoutOf(system, options as Options);
+  const pollMs = pollTimeouts * electionTimeoutOf(system, options as Options);
   while (program.exchange.responses === 0) await delay(pollMs);
-  for (let waited = 0; waited < firstElectionTimeout; waited += poll) {
+  for (let waited = 0; waited < firstElectionTimeout; waited += pollTimeouts) {
     if (isLeaderless(system) || cluster.ends.length + events.recorder.leaders().length > 0) return;
     if (simulation.isFrozen) return;
-    if (awaitsRequest(events.recorder, waited, simulation.environment as SimOptions)) return;
+    if (awaitsRequest(events.recorder, waited)) return;
     await delay(pollMs);
   }
   throw noLeader(file, seed);
@@ -139,7 +142,8 @@ export async function startStepped(
       ]);
       return { nodes: Object.fromEntries(nodes) };
     },
-    // Bytes are counted only for a run folder, and must not change the run.
+    // Bytes are counted only when a run folder is written. Reporting 0 keeps the run the same with
+    // and without a folder.
     traffic: () => ({ ...cluster.counters, bytes: 0 }),
     calm: () => cluster.calm(),
     protocolEvents: () => events.finish(),

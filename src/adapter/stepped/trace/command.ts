@@ -2,7 +2,10 @@
 
 import type { Program } from '../builds.ts';
 
-/** The variable that replaces the nodes' command in a traced run. It holds the words as JSON. */
+/**
+ * The environment variable that replaces the nodes' command in a traced run. It holds the command's
+ * words as a JSON array.
+ */
 export const commandVariable = 'DISSENT_TRACE_COMMAND';
 
 /** Returns the command of the traced program, if the nodes' environment `env` names one. */

@@ -1,15 +1,18 @@
-/** The effects of a traced program, as docs/source-lines.md defines them. They change no run. */
+/**
+ * The additional effects of a traced program, as docs/source-lines.md defines them. They never
+ * change a run.
+ */
 
 import type { Place, StateChanges } from '#reports/source/types';
 import { isRecord } from '#reports/trace/message-text';
 
-/** Reports changes of a node's state, or the blocks that it has run. */
+/** Reports changes of a node's state, or the blocks of code that the node has run. */
 export type TraceEffect = { readonly node: string; readonly stack?: readonly Place[] } & (
   | { readonly type: 'state'; readonly changes: StateChanges; readonly starting?: boolean }
   | { readonly type: 'blocks'; readonly blocks: readonly Place[] }
 );
 
-/** Whether an effect belongs only to the trace, so that no driver performs it. */
+/** Whether an effect belongs only to the trace, so that no scheduler performs it. */
 export const isTraceEffect = (effect: { readonly type: string }): effect is TraceEffect =>
   effect.type === 'state' || effect.type === 'blocks';
 

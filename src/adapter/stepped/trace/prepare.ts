@@ -7,8 +7,9 @@ import { copiesOfAdapter } from '../../sdk/find.ts';
 import type { SteppedSystem } from '../system.ts';
 
 /**
- * Returns the function that prepares a traced run and resolves with its variables. Only Go needs a
- * build. It rejects for a module in the simulated runtime.
+ * Returns the function that prepares a traced run and resolves with that run's environment
+ * variables. Only a Go program needs a build. The function rejects for a module in the simulated
+ * runtime.
  */
 export const traceOf =
   ({ program, file }: SteppedSystem): PrepareTrace =>

@@ -1,4 +1,8 @@
-/** Collects the steps of a traced program from its effects. */
+/**
+ * Collects the steps of a traced program. Such a program is instrumented to report, beside its
+ * usual effects, the changes of its state and the source lines that it ran. A report selects from
+ * these steps the lines that led to a failure.
+ */
 
 import { shorten } from '#reports/kit/text';
 import type { SourceRecord, SourceStep } from '#reports/source/types';
@@ -46,7 +50,9 @@ function recordsOf(effect: Effect): SourceRecord[] {
 }
 
 /**
- * Counts the records of a start: up to the last state that is `starting`, or else the first state.
+ * Returns how many of a step's records belong to the node's start, when the same step also handles
+ * messages or requests. The start ends with the last `state` effect that is marked `starting`, or
+ * else with the first `state` effect.
  */
 function startRecordsIn(effects: readonly Effect[]): number {
   const last = Math.max(
@@ -56,7 +62,7 @@ function startRecordsIn(effects: readonly Effect[]): number {
   return effects.slice(0, last + 1).flatMap(recordsOf).length;
 }
 
-/** One step for each node that had inputs in a round trip. */
+/** Splits a round trip into one step for each node that had inputs. */
 function stepsOf(
   effects: readonly Effect[],
   inputs: readonly Input[],
@@ -85,7 +91,7 @@ function stepsOf(
 
 /** Collects the steps of a traced run. Call `record` after each round trip. */
 export interface TraceRecorder {
-  /** Their times are those of the simulation. */
+  /** The steps so far, with times on the simulation's clock. */
   readonly steps: readonly SourceStep[];
   readonly record: (effects: readonly Effect[], inputs: readonly Input[]) => void;
 }

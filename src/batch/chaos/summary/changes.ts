@@ -4,13 +4,15 @@
  */
 
 import { exitCodes } from '#packages/core/errors';
+import { type FaultClass, keyOf } from '#packages/core/metrics/alike';
 import { commonThresholdMs } from '#packages/core/metrics/outage-threshold';
 import { meanParts, type Parts } from '#packages/core/metrics/phases';
 import { fewestRounds, significanceOf } from '#packages/core/metrics/significance';
 import { meanOf } from '#packages/core/metrics/student';
 import { shortestOutageMs } from '#packages/core/metrics/waits';
-import type { Change, TestedFigure, Trend } from '#reports/campaign/types';
-import type { Campaign, CampaignRun } from '../../formats/campaign.ts';
+import type { Change, FigureTrend, TestedFigure } from '#reports/campaign/types';
+import type { Campaign, CampaignFault, CampaignRun } from '../../formats/campaign.ts';
+import { classOfFault } from './comparison.ts';
 import { meanDowntime, measuredFaults } from './downtime.ts';
 import { failoversOf, overdueMsOf, totalOf, unfinishedFailovers } from './failovers.ts';
 import { measuredAt } from './threshold.ts';
@@ -29,7 +31,7 @@ interface Value {
   readonly parts?: Parts;
 }
 
-interface Figure extends Pick<Change, 'metric' | 'fault' | 'isFailover'> {
+interface Figure extends Pick<Change, 'metric' | 'fault' | 'role' | 'isFailover'> {
   readonly of: (run: CampaignRun) => Value | undefined;
 }
 
@@ -44,13 +46,22 @@ function failoverTime(run: CampaignRun, overdueMs: number): Value | undefined {
   return { mean: totalOf(parts), parts };
 }
 
+/**
+ * Returns a fault's class without its parameters. They are random, so few nights would have enough
+ * runs with the same ones.
+ */
+function hitOf(one: CampaignFault): FaultClass {
+  const { fault, role } = classOfFault(one);
+  return { fault, role };
+}
+
 function figuresOf(runs: readonly CampaignRun[], overdueMs: number): Figure[] {
-  const downtime = (fault: string): Figure => ({
+  const downtime = ([key, hit]: [string, FaultClass]): Figure => ({
     metric: 'lostMs',
-    fault,
-    of: (run) => meanDowntime(measuredFaults(run).filter(({ kind }) => kind === fault)),
+    ...hit,
+    of: (run) => meanDowntime(measuredFaults(run).filter((one) => keyOf(hitOf(one)) === key)),
   });
-  const kinds = new Set(runs.flatMap(measuredFaults).map(({ kind }) => kind));
+  const hits = runs.flatMap(measuredFaults).map(hitOf);
   return [
     { metric: 'lostMs', isFailover: true, of: (run) => failoverTime(run, overdueMs) },
     ...(['latencyP50Ms', 'messagesPerOp', 'fsyncsPerOp'] as const).map(
@@ -62,7 +73,7 @@ function figuresOf(runs: readonly CampaignRun[], overdueMs: number): Figure[] {
         },
       }),
     ),
-    ...[...kinds].map(downtime),
+    ...[...new Map(hits.map((hit) => [keyOf(hit), hit]))].map(downtime),
   ];
 }
 
@@ -75,7 +86,7 @@ function summary(values: readonly Value[]): Change['now'] {
   };
 }
 
-interface Candidate extends Pick<Change, 'system' | 'metric' | 'fault' | 'isFailover'> {
+interface Candidate extends Pick<Change, 'system' | 'metric' | 'fault' | 'role' | 'isFailover'> {
   readonly now: readonly Value[];
   /** By campaign, the latest first. */
   readonly earlier: readonly (readonly Value[])[];
@@ -130,45 +141,14 @@ function testFigure(candidate: Candidate, share: number): Tested {
   );
 }
 
-const signaturesIn = ({ runs, hunts }: Campaign, system: string): string[] =>
-  [...runs, ...hunts.map(({ result }) => result)]
-    .flatMap((one) => (one.system === system ? (one.signatures ?? []) : []))
-    .flatMap(({ signature, known }) => (known === undefined ? `${system}: ${signature}` : []));
-
-const stillFailingIn = ({ replayed = [] }: Campaign): string[] =>
-  replayed.flatMap(({ system, signature, status }) =>
-    status === 'failed' ? `${system}: ${signature}` : [],
-  );
-
-function failureChanges(
-  campaign: Campaign,
-  earlier: readonly Campaign[],
-): Pick<Trend, 'newFailures' | 'returnedFailures'> {
-  const failures = (earlier.length === 0 ? [] : campaign.systems).flatMap((system) => {
-    const nights = earlier.filter(({ systems }) => systems.includes(system));
-    return [...new Set(signaturesIn(campaign, system))].map((failure) => {
-      const last = nights.find((night) =>
-        [...signaturesIn(night, system), ...stillFailingIn(night)].includes(failure),
-      );
-      return { failure, last, previous: nights[0] };
-    });
-  });
-  return {
-    newFailures: failures.flatMap(({ failure, last }) => (last === undefined ? failure : [])),
-    returnedFailures: failures.flatMap(({ failure, last, previous }) =>
-      last === undefined || last === previous ? [] : { failure, lastSeenAt: last.startedAt },
-    ),
-  };
-}
-
 /** `earlier` has the latest campaign first. Regressions come first, the largest ratio first. */
-export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): Trend {
+export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): FigureTrend {
   const thresholdMs = commonThresholdMs(campaign.runs);
   const bySystem = campaign.systems.map((system) => {
     const workload = campaign.runs.find((run) => run.system === system)?.workload;
     const runsIn = ({ runs }: Campaign): CampaignRun[] =>
       runs
-        .filter((run) => run.system === system && run.workload === workload)
+        .filter((run) => run.system === system && run.workload === workload && !run.isSaturated)
         .filter(({ exitCode }) => exitCode === exitCodes.valid || exitCode === exitCodes.unknown)
         .map((run) => measuredAt(run, thresholdMs));
     const [now, before] = [runsIn(campaign), earlier.map(runsIn)];
@@ -198,7 +178,6 @@ export function trendOf(campaign: Campaign, earlier: readonly Campaign[]): Trend
     changes: tests
       .flatMap(({ figure, isChange }) => (isChange ? figure : []))
       .sort((a, b) => ratioOf(b) - ratioOf(a)),
-    ...failureChanges(campaign, earlier),
     ...(unfinished.length > 0 && { unfinishedFailovers: unfinished }),
   };
 }

@@ -1,9 +1,9 @@
-/** A campaign's downtime by fault and system. */
+/** The downtime of the faults of a campaign. */
 
 import { meanParts } from '#packages/core/metrics/phases';
 import { meanOf } from '#packages/core/metrics/student';
-import type { DowntimeRow, MeanDowntime } from '#reports/campaign/types';
-import type { Campaign, CampaignFault, CampaignRun } from '../../formats/campaign.ts';
+import type { MeanDowntime } from '#reports/campaign/types';
+import type { CampaignFault, CampaignRun } from '../../formats/campaign.ts';
 import { isOverlapping } from '../fault-groups.ts';
 
 /**
@@ -28,21 +28,4 @@ export function meanDowntime(faults: readonly CampaignFault[]): MeanDowntime | u
     mean: meanOf(faults.map(downtimeOf)),
     ...(isKnown && { parts: meanParts(faults.map(({ phases = {} }) => phases)) }),
   };
-}
-
-/** The fault with the most downtime in any system comes first. */
-export function downtimeRows({ runs, systems }: Pick<Campaign, 'runs' | 'systems'>): DowntimeRow[] {
-  const all = runs.flatMap((run) => measuredFaults(run).map((fault) => ({ run, fault })));
-  const rows = [...Map.groupBy(all, ({ fault }) => fault.kind)].map(([kind, own]) => {
-    const means = systems.flatMap((system) => {
-      const mean = meanDowntime(
-        own.flatMap(({ run, fault }) => (run.system === system ? fault : [])),
-      );
-      return mean === undefined ? [] : [[system, mean] as const];
-    });
-    return { kind, systems: Object.fromEntries(means) };
-  });
-  const most = (row: DowntimeRow): number =>
-    Math.max(...Object.values(row.systems).map(({ mean }) => mean));
-  return rows.sort((a, b) => most(b) - most(a));
 }

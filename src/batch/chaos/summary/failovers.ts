@@ -25,7 +25,7 @@ export const totalOf = (parts: Parts): number => Object.values(parts).reduce((a,
 export function failoversOf(run: CampaignRun, overdueMs: number): Failover[] {
   return measuredFaults(run).flatMap(({ kind, hit, phases = {} }): Failover[] => {
     if (!hit.includes('leader') || !hit.includes('minority')) return [];
-    const { other = 0, quorum: _, ...parts } = phases;
+    const { other = 0, quorum: _, healed: __, ...parts } = phases;
     const isOver = Object.entries(parts).some(([phase, ms]) => phase !== 'detection' && ms > 0);
     if (isOver) return [{ parts, isOver }];
     const waited = { ...parts, other };

@@ -2,24 +2,29 @@
 
 import { join } from 'node:path';
 import { exitCodes } from '#packages/core/errors';
+import { type FaultClass, keyOf } from '#packages/core/metrics/alike';
 import type { KindCoverage } from '#packages/core/metrics/coverage';
 import { shellWord } from '#packages/core/shell-word';
+import type { Bug } from '#reports/bugs/types';
 import type {
   CampaignFailure,
   CampaignReportData,
   CounterRow,
   EarlierFailure,
+  FigureTrend,
   GroupRow,
   ImpactDistribution,
   ImpactRow,
   impactMetrics,
   Outcome,
   RunRow,
+  Trend,
 } from '#reports/campaign/types';
 import { missingEvidence } from '#reports/hunt/coverage';
 import { reproSize } from '#reports/hunt/failure-lines';
 import { titled } from '#reports/kit/fault-sentence';
 import { failureText } from '#reports/verdict/failure-title';
+import type { TestResult } from '../../bugs/sighting.ts';
 import type {
   Campaign,
   CampaignFault,
@@ -34,9 +39,10 @@ import { groupNames, isOverlapping } from '../fault-groups.ts';
 import { distinctDoubts } from '../inconclusive-hunts.ts';
 import { exitCodeOf, madeUpFor, outcomeOf, rankOf } from '../outcome.ts';
 import { shrinkingSaid } from '../repro.ts';
+import { bugsIn } from './bugs.ts';
 import { trendOf } from './changes.ts';
-import { downtimeRows } from './downtime.ts';
-import { comparedFigures, contestOf, invalidSystems } from './paired-comparison.ts';
+import { classesMax, classOfFault, comparedRuns } from './comparison.ts';
+import { downtimeOf } from './downtime.ts';
 import { atCommonThreshold } from './threshold.ts';
 
 /** The report lists this many; campaign.json has all. */
@@ -112,13 +118,18 @@ function distributionOf(values: readonly (number | null)[]): ImpactDistribution 
   };
 }
 
-function impactRow(kind: string, system: string, faults: readonly CampaignFault[]): ImpactRow {
+function impactRow(
+  { fault: kind, title }: FaultClass & Pick<ImpactRow, 'title'>,
+  system: string,
+  faults: readonly CampaignFault[],
+): ImpactRow {
   const count = (outcome: CampaignFault['outcome']) =>
     faults.filter((fault) => fault.outcome === outcome).length;
   const hits = faults.filter(({ outcome }) => outcome === 'installed');
   const of = (metric: (typeof impactMetrics)[number]): ImpactDistribution => {
     const values = hits.flatMap((fault) => {
-      const value = fault[metric];
+      const value =
+        metric === 'lostMs' && fault.lostMs !== null ? downtimeOf(fault) : fault[metric];
       if (value === undefined) return [];
       // Without an outage there is no detection time, and a fault that was too short to measure has
       // no lost time.
@@ -128,6 +139,7 @@ function impactRow(kind: string, system: string, faults: readonly CampaignFault[
   };
   return {
     kind,
+    title,
     system,
     tookEffect: hits.length,
     skipped: count('skipped') + count('aborted'),
@@ -149,6 +161,24 @@ const faultsIn = (runs: readonly CampaignRun[], system: string): readonly Campai
 const kindsIn = (runs: readonly CampaignRun[]): string[] => [
   ...new Set(runs.flatMap(({ faults }) => faults.map(({ kind }) => kind))),
 ];
+
+/** The most frequent classes of faults, ordered by their titles. */
+function impactRows(runs: readonly CampaignRun[], systems: readonly string[]): ImpactRow[] {
+  const all = runs.flatMap(({ system, faults }) => faults.map((fault) => ({ system, fault })));
+  const classes = [...Map.groupBy(all, ({ fault }) => keyOf(classOfFault(fault))).values()]
+    .sort((a, b) => b.length - a.length)
+    .slice(0, classesMax)
+    .flatMap((injections) =>
+      injections[0] ? { ...classOfFault(injections[0].fault), injections } : [],
+    );
+  const rows = titled(classes).flatMap(({ injections, ...about }) =>
+    systems.flatMap((system) => {
+      const own = injections.flatMap((one) => (one.system === system ? one.fault : []));
+      return own.length === 0 ? [] : [impactRow(about, system, own)];
+    }),
+  );
+  return rows.sort((a, b) => a.title.localeCompare(b.title, 'en'));
+}
 
 function groupRows({ runs, systems }: Campaign): GroupRow[] {
   return [...new Set(runs.map(({ group }) => group))].flatMap((group) =>
@@ -231,7 +261,6 @@ const huntRow = ({ group, result }: CampaignHunt): CampaignReportData['hunts'][n
   undecided: result.undecided,
   failures: result.failures.length,
   ...(result.valid === 'unknown' && { untested: missingEvidence(result) }),
-  ...(result.guidance && { curves: result.guidance.map(({ curve }) => curve) }),
 });
 
 const runRow = (run: CampaignRun): RunRow => ({
@@ -283,19 +312,35 @@ function earlierFailure(replayed: CampaignReplay, folder: string): EarlierFailur
   return { ...rest, replay: `npx dissent replay ${shellWord(join(folder, repro))}` };
 }
 
-/** `folder`: the campaign's, as a user would type it, for the lines that replay failures. */
+function bugChanges(bugs: readonly Bug[], hasEarlier: boolean): Omit<Trend, keyof FigureTrend> {
+  const nameOf = ({ system, symptoms, title }: Bug): string => `${system}: ${symptoms[0] ?? title}`;
+  return {
+    newFailures: bugs.filter(({ change }) => hasEarlier && change === 'new').map(nameOf),
+    returnedFailures: bugs.flatMap((bug) =>
+      bug.returnedAfter ? { failure: nameOf(bug), lastSeenAt: bug.returnedAfter.at } : [],
+    ),
+  };
+}
+
+/**
+ * `folder` is the campaign's, as a user would type it, for the lines that replay failures. Its
+ * figures are compared with those of `earlier`, and `past` is what all earlier campaigns say about
+ * bugs.
+ */
 export function summaryOf(
   stored: Campaign,
   folder: string,
   earlier: readonly Campaign[] = [],
+  past: readonly TestResult[] = [],
 ): CampaignReportData {
   const { outageThreshold, ...campaign } = atCommonThreshold(stored);
   const { runs, hunts, systems, notRun } = campaign;
+  const saturatedRuns = runs.filter(({ isSaturated }) => isSaturated).length;
   const calm = runs.filter(({ group }) => !isOverlapping(group));
   const prefix = folder === '' ? '' : `${folder}/`;
   const exitCode = exitCodeOf(campaign);
   const failures = failuresOf(campaign, prefix);
-  const table = systems.length < 2 ? [] : comparedFigures({ runs: calm }, invalidSystems(runs));
+  const bugs = bugsIn(folder, stored, past);
   const found = exitCode === exitCodes.violation || exitCode === exitCodes.notRecovered;
   return {
     version: 1,
@@ -317,21 +362,16 @@ export function summaryOf(
     ...(campaign.longerCommand && { longerCommand: campaign.longerCommand }),
     madeUpFor: madeUpFor(campaign).length,
     neverReached: neverReached(campaign),
+    bugs,
     failures: failures.slice(0, failuresMax),
     signatures: signatureRows(campaign),
     failuresLeft: Math.max(0, failures.length - failuresMax),
     ...(outageThreshold && { outageThreshold }),
-    trend: trendOf(stored, earlier),
+    trend: { ...trendOf(stored, earlier), ...bugChanges(bugs, earlier.length > 0) },
     ...(stored.replayed && { replayed: stored.replayed.map((one) => earlierFailure(one, folder)) }),
-    downtime: downtimeRows(campaign),
-    contest: contestOf(campaign),
-    differences: titled(table).filter(({ verdict }) => verdict.kind === 'larger-than-noise'),
-    impacts: kindsIn(calm).flatMap((kind) =>
-      systems.flatMap((system) => {
-        const own = faultsIn(calm, system).filter((fault) => fault.kind === kind);
-        return own.length === 0 ? [] : [impactRow(kind, system, own)];
-      }),
-    ),
+    ...(saturatedRuns > 0 && { saturatedRuns }),
+    ...comparedRuns(runs),
+    impacts: impactRows(calm, systems),
     groups: groupRows(campaign),
     coverage: systems.map((system) => ({
       system,

@@ -75,8 +75,7 @@ export function measuredAt(run: CampaignRun, ms: number): CampaignRun {
 }
 
 /**
- * The threshold is omitted if the runs have no common one: they are of an older version, or of
- * shards with different settings.
+ * The threshold is omitted if the runs have no common one, as in shards with different settings.
  */
 export function atCommonThreshold(
   campaign: Campaign,

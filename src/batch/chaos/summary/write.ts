@@ -1,5 +1,5 @@
 /**
- * The reports of a campaign: one page, one summary for job summaries, both from campaign.json
+ * The reports of a campaign: a page, a summary and test results for CI, all from its campaign.json
  * and those of earlier campaigns.
  */
 
@@ -7,24 +7,38 @@ import { join } from 'node:path';
 import { documentText } from '#packages/core/format';
 import { shortPath } from '#packages/core/short-path';
 import { renderCampaignHtml } from '#reports/campaign/html';
+import { campaignJunit } from '#reports/campaign/junit';
 import { campaignMarkdown } from '#reports/campaign/markdown';
 import { campaignConsole } from '#reports/campaign/text';
 import type { CampaignReportData } from '#reports/campaign/types';
 import { writeWhole } from '../../../run/folder/folder.ts';
 import { runFiles } from '../../../run/folder/run-files.ts';
 import { writeVerdict } from '../../../run/folder/whole-files.ts';
+import type { TestResult } from '../../bugs/sighting.ts';
 import type { Campaign } from '../../formats/campaign.ts';
 import { earlierCampaigns } from '../../formats/earlier-campaigns.ts';
+import { resultIn } from './bugs.ts';
 import { summaryOf } from './summary.ts';
 
+/** Figures are compared with this many campaigns. Bugs are remembered over all of them. */
+const comparedMax = 7;
+
 export function summaryIn(folder: string, campaign: Campaign): CampaignReportData {
-  const { campaigns, unreadable } = earlierCampaigns(folder, campaign);
-  const data = summaryOf(campaign, shortPath(folder), campaigns);
-  if (unreadable.length === 0) return data;
-  return { ...data, trend: { ...data.trend, unreadable: unreadable.map((one) => shortPath(one)) } };
+  const [compared, past, unreadable]: [Campaign[], TestResult[], string[]] = [[], [], []];
+  for (const other of earlierCampaigns(folder, campaign)) {
+    if (other.campaign !== undefined) past.push(resultIn(other.folder, other.campaign));
+    if (compared.length === comparedMax) continue;
+    if (other.campaign === undefined) unreadable.push(shortPath(other.folder));
+    else compared.push(other.campaign);
+  }
+  const data = summaryOf(campaign, shortPath(folder), compared, past);
+  return unreadable.length === 0 ? data : { ...data, trend: { ...data.trend, unreadable } };
 }
 
-/** Writes campaign.json, report.html and summary.md. Throws HarnessFailure when it cannot. */
+/**
+ * Writes campaign.json, report.html, summary.md and junit.xml. Throws HarnessFailure when it
+ * cannot.
+ */
 export function renderCampaign(
   folder: string,
   campaign: Campaign,
@@ -33,6 +47,7 @@ export function renderCampaign(
   writeWhole(folder, 'campaign.json', documentText(campaign));
   writeWhole(folder, runFiles.report, renderCampaignHtml(data));
   writeWhole(folder, runFiles.summary, campaignMarkdown(data));
+  writeWhole(folder, runFiles.junit, campaignJunit(data));
   return {
     report: shortPath(join(folder, runFiles.report)),
     summary: shortPath(join(folder, runFiles.summary)),

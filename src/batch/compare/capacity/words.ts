@@ -9,7 +9,6 @@ import { roundTripsText } from '#reports/kit/region-text';
 import { byteSize, duration, listed } from '#reports/kit/text';
 import type { RecordedTest } from '../../../run/folder/folder.ts';
 import { isLeaderless, withoutRoles } from '../../../run/spec/build-spec.ts';
-import { migrated } from '../../../run/spec/migrate.ts';
 import { modelledIn } from '../../../run/spec/sim-options.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { defaultSimOptions } from '../../../sim/test-options.ts';
@@ -37,7 +36,7 @@ export const environmentInWords = (test: RecordedTest): string[] => [
 function worldInWords({ spec, circumstances: { proxy } }: RecordedTest): string {
   if (worldKindOf(spec).hasHosts)
     return `Real processes${proxy === undefined ? '' : `; proxies: ${proxy}`}.`;
-  const { network, disk } = migrated(spec).sim ?? defaultSimOptions;
+  const { network, disk } = spec.sim ?? defaultSimOptions;
   const models = modelledIn(spec);
   const bandwidths = Object.entries({
     network: models.includes('network.bytesPerSecond') ? network.bytesPerSecond : undefined,

@@ -18,7 +18,7 @@ export const postgresAsyncCommit: KnownFinding = {
   anomalies: ['lost-write'],
   test: {
     system: 'postgres',
-    // At serializable, the control could meet the commit race of docs/postgres.md.
+    // At serializable, the control could meet the commit race of docs/sql.md.
     systemOptions: { isolation: 'repeatable-read', settings: 'synchronous_commit=off' },
     workload: 'list-append',
     time: 9,

@@ -21,7 +21,7 @@ export const postgresWriteSkew: KnownFinding = {
     systemOptions: { isolation: 'repeatable-read' },
     workload: 'list-append',
     consistencyModels: ['serializable'],
-    // With three, the control could meet the commit race of docs/postgres.md.
+    // With three, the control could meet the commit race of docs/sql.md.
     clients: 2,
     closedLoop: true,
     time: 6,

@@ -1,6 +1,6 @@
 /**
- * What a seed generates besides faults: system options, network, disks, and the retry policy of
- * clients.
+ * Draws the conditions of a built-in algorithm's test other than faults: system options, network,
+ * disks, and the retry policy of clients.
  */
 
 import { changesClocks } from '#nemesis/index';
@@ -11,8 +11,8 @@ import { algorithmOf } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 
 /**
- * Small batches or small windows, but not both: the load would exceed the capacity, which looks
- * like a stall.
+ * Draws the batch size and the replication window. They are never both small: the load would exceed
+ * the capacity, which looks like a liveness failure.
  */
 function drawWindow(random: Random) {
   const maxBatchEntries = weighted(random, [
@@ -40,7 +40,7 @@ export function drawOptions(
   random: Random,
 ): Record<string, unknown> {
   const clocksMayJump = nemesis?.some(changesClocks) === true;
-  const own = algorithmOf(system)?.draw(random, { clocksMayJump, nodes }) ?? {};
+  const algorithmOptions = algorithmOf(system)?.draw(random, { clocksMayJump, nodes }) ?? {};
   return {
     electionTimeoutMs: t,
     heartbeatMs: Math.max(
@@ -63,7 +63,7 @@ export function drawOptions(
       [4096, 4],
       [4, 1],
     ] as const),
-    ...own,
+    ...algorithmOptions,
   };
 }
 
@@ -77,7 +77,7 @@ export function compacts(system: string): boolean {
  * Draws the options for log compaction and snapshots. In half of the tests, logs are compacted
  * constantly and a lagging node gets a snapshot in chunks. With membership changes that holds for
  * most tests, because new members lag. Only one chunk is in flight at a time, so on a slow network
- * (`isSlow`) small chunks would make a transfer last as long as a stall.
+ * (`isSlow`) small chunks would make a transfer so slow that it looks like a liveness failure.
  */
 export const drawLogBounds = (
   random: Random,
@@ -120,18 +120,18 @@ export function drawConditions(random: Random, t: number) {
     [4, 3],
     [15, 1],
   ] as const);
-  // No leader can be elected where messages take as long as the timeout (dissertation 9.1:
-  // broadcast time << election timeout).
+  // No leader can be elected where messages take as long as the timeout (Ongaro's Raft
+  // dissertation, section 9.1: broadcast time << election timeout).
   const mean = Math.min(drawn, t / 15);
   // In some tests all messages take the same time, so that nodes act at the same moments.
-  const least = random.below(8) === 0 ? mean : mean / 4;
-  const isBad = random.below(2) === 0;
+  const minLatencyMs = random.below(8) === 0 ? mean : mean / 4;
+  const isUnreliable = random.below(2) === 0;
   const share = (): number => (random.below(2) === 0 ? 0 : random.below(20) / 100);
   return {
     network: {
-      transport: isBad ? ('datagram' as const) : ('stream' as const),
-      latencyMs: { min: least, mean },
-      ...(isBad
+      transport: isUnreliable ? ('datagram' as const) : ('stream' as const),
+      latencyMs: { min: minLatencyMs, mean },
+      ...(isUnreliable
         ? {
             loss: share(),
             duplicates: share() + (random.below(3) === 0 ? 0.3 : 0),
@@ -155,14 +155,15 @@ export function drawConditions(random: Random, t: number) {
   };
 }
 
-const hurried = (t: number) => ({ attemptTimeoutMs: Math.max(60, t / 2), retryPauseMs: 10 });
+const hurriedClients = (t: number) => ({ attemptTimeoutMs: Math.max(60, t / 2), retryPauseMs: 10 });
 
-/** Longer than any operation lasts. */
+/** A timeout longer than any operation lasts, which turns retries off. */
 const neverMs = 60_000;
 
 /**
- * `hurried` clients retry requests that are still in flight; on a slow network none of theirs would
- * succeed. `once` never retries, so that a later attempt cannot hide a wrong definite failure.
+ * Draws the retry policy of clients. `hurried` clients retry requests that are still in flight;
+ * they are not used on a slow network, where none would succeed. `once` never retries, so that a
+ * later attempt cannot hide a wrong definite failure.
  */
 function drawClients(random: Random, t: number, latencyMs: number) {
   const kind = weighted(random, [
@@ -170,16 +171,16 @@ function drawClients(random: Random, t: number, latencyMs: number) {
     ['hurried', 5],
     ['once', 3],
   ] as const);
-  if (kind === 'hurried' && latencyMs < 15) return { clients: hurried(t) };
+  if (kind === 'hurried' && latencyMs < 15) return { clients: hurriedClients(t) };
   if (kind !== 'once') return {};
   return { clients: { attemptTimeoutMs: neverMs, retryPauseMs: neverMs } };
 }
 
 /**
- * Whether small batches would be overloaded: by the retries of hurried clients, or because every
- * seventh message is lost or late, which delays entries that are sent one by one.
+ * Whether small batches would be overloaded: by the retries of hurried clients, or because more
+ * than 15% of messages are lost or late, which delays entries that are sent one by one.
  */
-export const fillsUp = ({ clients, network }: Conditions): boolean =>
+export const overloadsSmallBatches = ({ clients, network }: Conditions): boolean =>
   (clients !== undefined && clients.retryPauseMs !== neverMs) ||
   [network.loss, network.stragglers, network.reordered].reduce<number>(
     (inTime, share = 0) => inTime * (1 - share),
@@ -187,10 +188,16 @@ export const fillsUp = ({ clients, network }: Conditions): boolean =>
   ) < 0.85;
 
 /** Whether clients make no retries. */
-export const asksOnce = ({ clients }: { readonly clients?: { readonly retryPauseMs: number } }) =>
-  clients?.retryPauseMs === neverMs;
+export const neverRetries = ({
+  clients,
+}: {
+  readonly clients?: { readonly retryPauseMs: number };
+}) => clients?.retryPauseMs === neverMs;
 
-/** A few messages that arrive one to several elections late. */
+/**
+ * Draws the fraction and the delay of stragglers: messages that arrive one to several elections
+ * late.
+ */
 function drawStragglers(random: Random, t: number) {
   const stragglers = weighted(random, [
     [0, 1],

@@ -1,7 +1,7 @@
 /**
- * Dense tests of a built-in algorithm: a dense schedule, small limits, and few requests. Most bugs
- * that a plain hunt misses need several unusual things at once, such as a compaction during a
- * membership change with a small commit limit.
+ * Generates the dense tests of a built-in algorithm, which have many short faults of few kinds,
+ * small limits and few requests. Most bugs that a plain hunt misses need several unusual things at
+ * once, such as a compaction during a membership change with a small commit limit.
  */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
@@ -13,8 +13,9 @@ import { withCanary, withNewFinalChecks, withSmallRetention } from './draw-final
 import { withSizes } from './draw-sizes.ts';
 
 /**
- * One chunk is in flight at a time, so a large state on a slow network needs larger ones, or its
- * transfer would look like a stall.
+ * Returns the factor by which snapshot chunks must grow. One chunk is in flight at a time, so a
+ * large state on a slow network needs larger ones, or its transfer would look like a liveness
+ * failure.
  */
 function chunkScale({ sim, systemOptions, oddValues }: TestSpec): number {
   const latencyMs = sim?.network.latencyMs.mean ?? 0;
@@ -23,8 +24,8 @@ function chunkScale({ sim, systemOptions, oddValues }: TestSpec): number {
 }
 
 /**
- * Frequent compaction, snapshots in many chunks although the state is small, and a Multi-Paxos
- * window that makes membership changes cheap.
+ * Returns the test with frequent compaction, snapshots in many chunks although the state is small,
+ * and a Multi-Paxos window that makes membership changes cheap.
  */
 function withSmallLogs(spec: TestSpec, random: Random): TestSpec {
   const options = spec.systemOptions;
@@ -41,16 +42,17 @@ function withSmallLogs(spec: TestSpec, random: Random): TestSpec {
 /** Generates a test with densely packed faults of a few kinds, small logs and a light load. */
 export function drawDenseTest(subject: HuntSubject, seed: number): TestSpec {
   const random = independentStream(seed, 'dense');
-  const plain = withSmallLogs(drawUnsizedTest(subject, seed), random);
-  const whole = faultSpace(subject, plain);
-  const space = withFewKinds(random, whole);
-  const triggers = Array.from({ length: random.below(5) }, () => pick(random, whole.triggers));
+  const base = withSmallLogs(drawUnsizedTest(subject, seed), random);
+  // A fault space has the fault kinds, their triggers, and the election timeout `t` in ms.
+  const fullSpace = faultSpace(subject, base);
+  const space = withFewKinds(random, fullSpace);
+  const triggers = Array.from({ length: random.below(5) }, () => pick(random, fullSpace.triggers));
   const requestsPerTimeout = pick(random, [2, 6]);
   const test = {
-    ...plain,
+    ...base,
     ...dense(random, space, triggers),
-    clients: plain.nodes,
-    rate: Math.min(plain.rate, Math.ceil((1000 * requestsPerTimeout) / space.t)),
+    clients: base.nodes,
+    rate: Math.min(base.rate, Math.ceil((1000 * requestsPerTimeout) / space.t)),
   };
   const sized = withSmallRetention(withSizes(test, { isTight: true }));
   return withNewFinalChecks(withCanary(sized, random), random);

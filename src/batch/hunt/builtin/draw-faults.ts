@@ -1,4 +1,9 @@
-/** The schedule and the duration of a simulated test of a built-in algorithm. */
+/**
+ * Draws the fault schedule and the duration of a simulated test of a built-in algorithm.
+ *
+ * A `FaultSpace` says what the schedule may use. Its `t` is the election timeout in ms, and `spare`
+ * is the number of nodes that the cluster can lose.
+ */
 
 import { faultsOf } from '#nemesis/index';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -15,9 +20,12 @@ import type { HuntSubject } from '../subject.ts';
  * How long the workload continues after the last fault and after permanent crashes, in election
  * timeouts. It is short, because the liveness check covers later progress.
  */
-const quiet = { afterFaults: 4, afterLosses: 8 } as const;
+const quietTimeouts = { afterFaults: 4, afterPermanentCrashes: 8 } as const;
 
-/** The survivors must make progress, whatever the earlier faults have left in their logs. */
+/**
+ * Permanently crashes as many nodes as the cluster can spare. The survivors must make progress,
+ * whatever the earlier faults have left in their logs.
+ */
 const permanentCrashes = (
   random: Random,
   { t, spare }: FaultSpace,
@@ -31,7 +39,7 @@ const permanentCrashes = (
     sequence: 'minority-lost',
   }));
 
-/** An isolated leader with a slow clock trusts its lease for too long. */
+/** Slows the leader's clock and isolates it, so that it may trust its lease for too long. */
 function slowLeader(
   random: Random,
   { t }: FaultSpace,
@@ -47,31 +55,36 @@ function slowLeader(
 }
 
 /**
- * Draws the duration and the fault schedule of a test. `given` lacks the clock faults among `kinds`
- * if the test has leases.
+ * Draws the duration and the fault schedule of a test. `baseSpace` is the test's fault space, which
+ * has no clock faults if the test has leases. `kinds` are all the fault kinds that the hunt allows.
  */
 export function drawFaults(
   { time, systemOptions }: HuntSubject,
   { seed, sim, systemOptions: options }: TestSpec,
-  given: FaultSpace,
+  baseSpace: FaultSpace,
   kinds: readonly string[],
 ): Pick<TestSpec, 'time' | 'schedule'> {
   const random = independentStream(seed, 'swarm/schedule');
-  const space = { ...given, hopMs: Math.ceil(sim?.network.latencyMs.mean ?? 1) };
+  const space = { ...baseSpace, hopMs: Math.ceil(sim?.network.latencyMs.mean ?? 1) };
   const untilMs = time ? Math.ceil(time * 1000) : between(random, 8, 32) * space.t;
   const fromMs = between(random, 0, Math.min(4 * space.t, untilMs / 4));
-  const hasLosses = random.below(5) === 0;
+  const hasPermanentCrashes = random.below(5) === 0;
   const quietMs =
-    space.t * (hasLosses ? quiet.afterLosses : pick(random, [0, 0, quiet.afterFaults]));
+    space.t *
+    (hasPermanentCrashes
+      ? quietTimeouts.afterPermanentCrashes
+      : pick(random, [0, 0, quietTimeouts.afterFaults]));
   const endMs = time ? untilMs : untilMs + quietMs;
   const withClocks = { ...space, faults: faultsOf(kinds) };
-  // Leases that the hunt chose get only the drift that they tolerate. The user's get any fault.
+  // Leases that the hunt chose get only the drift that they tolerate. Leases that the user
+  // configured get any clock fault.
   const minRate = systemOptions ? 0 : 1 - Number(options['maxClockDrift']);
   const hasDrift = options['reads'] === 'lease' && random.below(2) === 0;
   const others = [
     ...(hasDrift ? slowLeader(random, space, between(random, fromMs, untilMs / 2), minRate) : []),
-    ...(hasLosses ? permanentCrashes(random, space, untilMs) : []),
+    ...(hasPermanentCrashes ? permanentCrashes(random, space, untilMs) : []),
   ];
+  // The schedule has timed sequences of faults, the faults above, and those that wait for an event.
   const schedule = [
     ...layered(random, systemOptions ? withClocks : space, fromMs, untilMs),
     ...compose(others, withClocks, endMs),

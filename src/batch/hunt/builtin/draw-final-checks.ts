@@ -12,7 +12,7 @@ import { finalCheckTurns, type Turn } from '../generate/final-checks.ts';
 
 /**
  * Caps the entries and sessions that simulated nodes retain. Only with small retention limits can a
- * short phase tell growth from retention.
+ * short check tell unbounded growth from state that is retained on purpose.
  */
 export function withSmallRetention(spec: TestSpec): TestSpec {
   const { sim, systemOptions: options, clients } = spec;
@@ -27,19 +27,22 @@ export function withSmallRetention(spec: TestSpec): TestSpec {
   };
 }
 
-/** The checks that serve rounds of requests cost in proportion to both. */
+/**
+ * Whether a test is small enough for the checks that serve rounds of requests, whose cost grows
+ * with both nodes and clients.
+ */
 const isSmall = ({ nodes, clients }: TestSpec): boolean => nodes <= 5 && clients <= 8;
 
 type FinalCheck = NonNullable<SimOptions['finalChecks']>[number];
 
-/** These do nothing in a test with large retention limits. */
+/** Whether a check needs small retention limits, without which it finds nothing. */
 const needsSmallRetention = (check: FinalCheck): boolean => check !== 'reconfiguration';
 
-/** A wide Multi-Paxos window makes every membership change slow. */
+/** Whether the test has a wide Multi-Paxos window, which makes every membership change slow. */
 const hasWideWindow = ({ systemOptions }: TestSpec): boolean =>
   Number(systemOptions['window'] ?? 0) > 64;
 
-const mayChange = (spec: TestSpec): boolean =>
+const canChangeMembers = (spec: TestSpec): boolean =>
   algorithmOf(spec.system)?.offers?.includes('membership') === true && !hasWideWindow(spec);
 
 /**
@@ -56,10 +59,11 @@ export function withNewFinalChecks(spec: TestSpec, random: Random, probeOneIn = 
     ['under-load', 2 * probeOneIn],
   ];
   const drawn = odds.filter(([, oneIn]) => random.below(oneIn) === 0).map(([check]) => check);
-  // The canary is planted as the run starts, so a test keeps it.
+  // The check `canary` is set up when the run starts, so it must be kept for the run to stay the
+  // same.
   const kept = spec.sim.finalChecks?.filter((check) => check === 'canary') ?? [];
   const finalChecks = [...kept, ...drawn]
-    .filter((check) => (needsSmallRetention(check) ? isSmall(spec) : mayChange(spec)))
+    .filter((check) => (needsSmallRetention(check) ? isSmall(spec) : canChangeMembers(spec)))
     .filter((check) => check !== 'under-load' || isFast(spec));
   const { finalChecks: _, ...sim } = { ...spec.sim, auditsRecovery: true };
   return { ...spec, sim: finalChecks.length === 0 ? sim : { ...sim, finalChecks } };
@@ -77,7 +81,7 @@ export function withCanary(spec: TestSpec, random: Random): TestSpec {
  * that.
  */
 export function withFinalChecks(spec: TestSpec): TestSpec {
-  // Few probes, because most tests should keep the retention limits that they drew.
+  // State probes are rare here, because most tests should keep the retention limits that they drew.
   const test = withNewFinalChecks(spec, streamIn(spec)(spec.seed, 'final-checks'), 16);
   return test.sim?.finalChecks?.some(needsSmallRetention) === true
     ? withSmallRetention(test)
@@ -95,11 +99,13 @@ const withCheck = (check: FinalCheck, spec: TestSpec): TestSpec =>
 const inspections = ['canary', 'bounded-state', 'state-probe', 'catch-up', 'under-load'] as const;
 
 /**
- * Returns the turns of the final checks of a built-in algorithm: those of every system, and the
- * inspections, unless the user has fixed the retention limits.
+ * Returns the rotation of final checks for a built-in algorithm. Each `Turn` adds one check to the
+ * test at position `at` of a cycle of seeds, if the check `fits` that test. It has the checks of
+ * every system, and also the inspections of a node's state if `setsRetention` lets the hunt lower
+ * the retention limits.
  */
 export function builtinTurns(kinds: readonly string[], setsRetention: boolean): Turn[] {
-  // A write on a slow disk may delay the leader's heartbeats.
+  // `idle` needs a fast test, because a write on a slow disk may delay the leader's heartbeats.
   const shared = finalCheckTurns(
     kinds,
     (check, spec) => isSmall(spec) && (check === 'idle' ? isFast(spec) : !hasWideWindow(spec)),

@@ -13,7 +13,7 @@ import { streamIn, type TestSpec } from '../../../run/spec/spec.ts';
 import { defaultSimOptions } from '../../../sim/test-options.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
 
-/** What the ranges depend on. */
+/** The properties of a test from which the values of its limits are computed. */
 interface Scale {
   /** The election timeout, ms. */
   readonly t: number;
@@ -66,8 +66,8 @@ const candidates: Readonly<Record<LimitName, (scale: Scale) => readonly number[]
 };
 
 /**
- * In half of the tests, each limit has a chance of one in three to differ from its default; in
- * tight ones, of two in three.
+ * Draws the internal limits of the nodes. In half of the tests, each limit has a chance of one in
+ * three to be varied. With `isTight`, each limit of every test has a chance of two in three.
  */
 function drawLimits(
   randomFor: (name: string) => Random,
@@ -77,7 +77,7 @@ function drawLimits(
   const isVaried = isTight || randomFor('limits').below(2) === 0;
   return Object.fromEntries(
     limitNames.flatMap((name) => {
-      // An unbounded send queue would outlast the faults.
+      // This limit is always set, because an unbounded send queue would outlast the faults.
       const isRequired = name === 'maxPeerBufferedBytes';
       if (!isVaried && !isRequired) return [];
       const [random, values] = [randomFor(name), candidates[name](scale)];
@@ -93,7 +93,10 @@ function drawLimits(
  */
 const writtenBytesMax = 2_000_000;
 
-/** The limits above assume one value per request. */
+/**
+ * The workloads that may get large values. They write one value per request, as `candidates`
+ * assumes.
+ */
 const paddedWorkloads = ['register', 'set-full', 'log', 'queue', 'total-queue'];
 
 function withLargeValues(spec: TestSpec, random: Random): TestSpec {
@@ -123,7 +126,7 @@ function drawSnapshotMs(spec: TestSpec, random: Random, t: number): number | und
   return t * pick(random, isBlocking ? [0.25] : [0.25, 1.5, 3]);
 }
 
-/** The test with sizes, bandwidths and limits drawn from its seed. */
+/** Returns the test with sizes, bandwidths and limits drawn from its seed. */
 export function withSizes(test: TestSpec, { isTight = false } = {}): TestSpec {
   if (algorithmOf(test.system) === undefined) return test;
   const randomFor = (name: string): Random => streamIn(test)(test.seed, `sizes/${name}`);
@@ -133,7 +136,7 @@ export function withSizes(test: TestSpec, { isTight = false } = {}): TestSpec {
   const valueSize = Number(spec.workloadOptions['valueSize'] ?? 0);
   const requestBytes = 300 + valueSize + (spec.oddValues === true ? 500 : 0);
   const random = randomFor('speeds');
-  /** In one test in five: a small multiple of what the load needs. */
+  /** Limits a bandwidth in one test in five, to a small multiple of what the load needs. */
   const bandwidth = (perSecond: number): number | undefined =>
     random.below(5) === 0 ? Math.ceil(perSecond * requestBytes * pick(random, [3, 12])) : undefined;
   const diskBytesPerSecond = bandwidth(Math.max(rate, 8000 / t));
@@ -161,7 +164,8 @@ export function withSizes(test: TestSpec, { isTight = false } = {}): TestSpec {
         ...(diskBytesPerSecond && { bytesPerSecond: diskBytesPerSecond, maxTransferMs: 2 * t }),
         ...(snapshotMs && { snapshotMs }),
       },
-      // An overloaded cluster is not a stalled one.
+      // Bandwidth limits end with the faults, so that overload is not mistaken for a liveness
+      // failure.
       ...((diskBytesPerSecond ?? networkBytesPerSecond) && { healsBandwidth: true }),
       ...(Object.keys(limits).length > 0 && { limits }),
     },

@@ -19,13 +19,13 @@ import { diskTriggers, type FaultSpace, faultSpaceOf } from '../generate/space.t
 import { drawWorkload } from '../generate/workload.ts';
 import { type HuntSubject, loadFields } from '../subject.ts';
 import {
-  asksOnce,
   type Conditions,
   compacts,
   drawConditions,
   drawLogBounds,
   drawOptions,
-  fillsUp,
+  neverRetries,
+  overloadsSmallBatches,
 } from './conditions.ts';
 import { drawFaults } from './draw-faults.ts';
 import { withFinalChecks } from './draw-final-checks.ts';
@@ -39,7 +39,10 @@ import { withSizes } from './draw-sizes.ts';
 export const hasRandomOptions = (subject: HuntSubject): boolean =>
   subject.systemOptions === undefined && loadFields.every((name) => subject[name] === undefined);
 
-/** Regions add this to the election timeout, so that a round trip stays a small part of it. */
+/**
+ * Returns the time that regions add to the election timeout, so that a round trip stays a small
+ * part of it.
+ */
 const wideAreaMs = ({ regions }: HuntSubject): number => Math.ceil(8 * longestRttMs(regions));
 
 /** Generates the test of a built-in algorithm for a seed. */
@@ -70,7 +73,9 @@ export function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   return faultSpaceOf(spec, subject.nemesis ?? drawnKinds, t, triggers);
 }
 
-/** A test of a built-in algorithm, before its sizes, internal limits and final checks are drawn. */
+/**
+ * Generates a test of a built-in algorithm, without its sizes, internal limits and final checks.
+ */
 export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
   const random = (name: string): Random => independentStream(seed, `swarm/${name}`);
   const nodes = fittingNodes(subject, drawNodes(subject, random('nodes')));
@@ -87,14 +92,15 @@ export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
   const workload = drawWorkload(subject, random('workload'));
   const systemOptions = subject.systemOptions ?? {
     ...drawOptions(subject, t, nodes, random('options')),
-    // Otherwise retries would fill the cluster with more than it can do.
-    ...(fillsUp(sim) ? { maxBatchEntries: 256 } : {}),
+    // With small batches, retries would overload the cluster.
+    ...(overloadsSmallBatches(sim) ? { maxBatchEntries: 256 } : {}),
   };
   const batch = Number(systemOptions['maxBatchEntries'] ?? 256);
-  const load = drawLoad(sizes, nodes, t, costOf(subject, sim, batch));
+  const load = drawLoad(sizes, nodes, t, commandCostOf(subject, sim, batch));
   const oddValues =
     subject.oddValues ?? (takesOddValues(subject) && random('values').below(4) === 0);
-  // Long keys make states large.
+  // Odd values have long keys, which make the state large, so a lower latency already counts as
+  // slow.
   const isSlow = sim.network.latencyMs.mean > t / (oddValues ? 240 : 60);
   const context = { nodes, losesMessages: (sim.network.loss ?? 0) > 0, batch };
   const draft = buildTest(subject, seed, {
@@ -135,8 +141,8 @@ function drawNodes({ system }: HuntSubject, random: Random): number {
 }
 
 /**
- * At least one session per client, and often so few that one expires while its last request is in
- * flight.
+ * Draws the limit on client sessions. It allows at least one per client, but often so few that one
+ * expires while its last request is in flight.
  */
 const drawSessions = (random: Random, clients: number): number =>
   weighted(random, [
@@ -146,41 +152,41 @@ const drawSessions = (random: Random, clients: number): number =>
   ] as const);
 
 /** What one command costs. */
-interface Cost {
+interface CommandCost {
   readonly latencyMs: number;
   readonly fsyncMs: number;
   /** Commands per fsync. */
   readonly batch: number;
   /** Whether operations need a short timeout. */
-  readonly isShort: boolean;
+  readonly needsShortTimeout: boolean;
   /**
-   * Every request is broadcast by all nodes, so a quarter of the requests reaches the same coverage
-   * in half the time.
+   * Whether all nodes broadcast every request. A quarter of the usual request rate then reaches the
+   * same coverage in half the time.
    */
   readonly broadcastsRequests: boolean;
 }
 
-function costOf({ system }: HuntSubject, sim: Conditions, batch: number): Cost {
+function commandCostOf({ system }: HuntSubject, sim: Conditions, batch: number): CommandCost {
   const algorithm = algorithmOf(system);
   return {
     latencyMs: sim.network.latencyMs.mean,
     fsyncMs: sim.disk.fsyncMs.mean,
     batch,
     // A client without retries waits for its timeout after a rejection.
-    isShort: asksOnce(sim),
+    needsShortTimeout: neverRetries(sim),
     broadcastsRequests: algorithm?.agreeing !== undefined,
   };
 }
 
 /**
- * Clients, their rate and their timeout. With several clients per node, some continue while one
- * waits.
+ * Draws the number of clients, their rate and their timeout. With several clients per node, some
+ * continue while one waits.
  */
 function drawLoad(
   random: Random,
   nodes: number,
   t: number,
-  { latencyMs, fsyncMs, batch, isShort, broadcastsRequests }: Cost,
+  { latencyMs, fsyncMs, batch, needsShortTimeout, broadcastsRequests }: CommandCost,
 ) {
   const clients = weighted(random, [
     // With one client each, some nodes get only reads, including a leader with no write in flight.
@@ -196,12 +202,12 @@ function drawLoad(
   ] as const);
   const drawnMs = weighted(random, [
     [t, 1],
-    [3 * t, isShort ? 1 : 2],
-    [10 * t, isShort ? 0 : 3],
+    [3 * t, needsShortTimeout ? 1 : 2],
+    [10 * t, needsShortTimeout ? 0 : 3],
   ] as const);
-  // Long enough for a round trip through the leader and a majority, also where disks rewrite their
-  // logs all the time and nodes change a register in turn, and for the disks to write the requests
-  // of all clients.
+  // The timeout must allow a round trip through the leader and a majority, even where disks
+  // constantly rewrite their logs and nodes change a register in turn. It must also let the disks
+  // write the requests of all clients.
   const opTimeoutMs = Math.ceil(
     Math.max(drawnMs, 20 * (latencyMs + fsyncMs), (4 * clients * fsyncMs) / batch),
   );
@@ -209,13 +215,14 @@ function drawLoad(
 }
 
 /**
- * Histories of these sizes are checked in a fraction of a second. The limit is far above that, so
- * that a seed has the same verdict on a slow or busy machine, ms.
+ * The time limit of the checker, in ms. Histories of these sizes are checked in a fraction of a
+ * second. The limit is far above that, so that a seed has the same verdict on a slow or busy
+ * machine.
  */
 const checkTimeoutMs = 120_000;
 
 /**
  * The recovery timeout, in election timeouts. It is long because the network keeps losing messages,
- * and a real stall is permanent.
+ * and a real liveness failure is permanent.
  */
 const recoveryTimeouts = 600;

@@ -33,26 +33,29 @@ export interface Jump {
 }
 
 export interface Explored {
-  /** By time; the first one is the start. */
+  /** The measured points in order of time, beginning with the start of the run. */
   readonly points: readonly Point[];
-  /** By time. Empty: the run no longer fails, or no single moment decides. */
+  /**
+   * The jumps in order of time. There are none if the run no longer fails, or if no single moment
+   * decides.
+   */
   readonly jumps: readonly Jump[];
 }
 
 export interface ExploreOptions {
-  /** Runs from the start. */
+  /** The number of runs from the start. */
   readonly runs: number;
-  /** Runs from each later point. Default: 100. */
+  /** The number of runs from each later point. Default: 100. */
   readonly runsPerPoint?: number;
   readonly signal?: AbortSignal;
   readonly onPoint?: (point: Point) => void;
 }
 
-const usualRuns = 100;
-/** The initial points, spaced evenly over the events. */
-const grid = 8;
+const defaultRunsPerPoint = 100;
+/** The number of initial points, which are spaced evenly over the events. */
+const initialPoints = 8;
 /** How often the steepest interval is then bisected. */
-const halvings = 16;
+const bisectionsMax = 16;
 /**
  * The least rise of the failure rate that counts as a `Jump`. A smaller one may be sampling noise.
  */
@@ -63,10 +66,11 @@ export const failureRate = ({ runs, failed }: Point): number => failed / runs;
 
 /**
  * Finds the moments at which a failure became likely, by continuing its run from several points in
- * time with other random choices. Only for simulated repros of built-in algorithms.
+ * time with other random choices. The repro must be a simulated one of a built-in algorithm.
  */
 export async function explore(repro: Repro, options: ExploreOptions): Promise<Explored> {
   const { spec, failure } = repro;
+  // Only the checks that are needed to detect this failure run.
   const by = checksUpTo(failure.by);
   let course = 0;
   const failuresFrom = async (ms: number, runs: number): Promise<Point> => {
@@ -74,6 +78,7 @@ export async function explore(repro: Repro, options: ExploreOptions): Promise<Ex
     for (let i = 0; i < runs; i += 1) {
       options.signal?.throwIfAborted();
       course += 1;
+      // `turn` switches the run to the random stream numbered `course`, from `ms` on.
       const { verdict } = await runSimulated(spec, { by, turn: { ms, course } });
       if (isSameFailure(verdict, failure)) failed += 1;
     }
@@ -93,7 +98,7 @@ export async function explore(repro: Repro, options: ExploreOptions): Promise<Ex
   const happened = happenedIn(spec.system, run, { traced, seen });
   const moments = [...new Set([0, ...happened.map(({ ms }) => ms), run.endNs / 1e6])];
   const found = await search(moments, start, (ms) =>
-    failuresFrom(ms, options.runsPerPoint ?? usualRuns),
+    failuresFrom(ms, options.runsPerPoint ?? defaultRunsPerPoint),
   );
   return { points: found, jumps: jumpsOf(found, happened) };
 }
@@ -108,25 +113,26 @@ async function search(
   const add = async (at: number): Promise<void> => {
     if (!points.has(at)) points.set(at, await measure(moments[at] as number));
   };
-  for (let i = 1; i <= grid; i += 1) await add(Math.round(((moments.length - 1) * i) / grid));
-  for (let i = 0; i < halvings; i += 1) {
-    const places = [...points.keys()].toSorted((a, b) => a - b);
+  for (let i = 1; i <= initialPoints; i += 1)
+    await add(Math.round(((moments.length - 1) * i) / initialPoints));
+  for (let i = 0; i < bisectionsMax; i += 1) {
+    const indices = [...points.keys()].toSorted((a, b) => a - b);
     const rise = (at: number): number =>
-      failureRate(points.get(places[at] as number) as Point) -
-      failureRate(points.get(places[at - 1] as number) as Point);
-    const [steepest] = places
-      .flatMap((place, at) => (at > 0 && place - (places[at - 1] ?? 0) > 1 ? [at] : []))
+      failureRate(points.get(indices[at] as number) as Point) -
+      failureRate(points.get(indices[at - 1] as number) as Point);
+    const [steepest] = indices
+      .flatMap((place, at) => (at > 0 && place - (indices[at - 1] ?? 0) > 1 ? [at] : []))
       .toSorted((a, b) => rise(b) - rise(a));
     if (steepest === undefined || rise(steepest) < leastJump) break;
-    await add(Math.floor(((places[steepest - 1] ?? 0) + (places[steepest] ?? 0)) / 2));
+    await add(Math.floor(((indices[steepest - 1] ?? 0) + (indices[steepest] ?? 0)) / 2));
   }
   return [...points.values()].toSorted((a, b) => a.ms - b.ms);
 }
 
 /** An event this soon after a jump counts as its consequence. */
-const nextMs = 1;
+const consequenceMs = 1;
 
-const wordsBetween = (happened: readonly Happened[], fromMs: number, toMs: number): string[] =>
+const eventsBetween = (happened: readonly Happened[], fromMs: number, toMs: number): string[] =>
   happened.filter(({ ms }) => ms >= fromMs && ms < toMs).map(({ words }) => words);
 
 function jumpsOf(points: readonly Point[], happened: readonly Happened[]): readonly Jump[] {
@@ -142,7 +148,7 @@ function jumpsOf(points: readonly Point[], happened: readonly Happened[]): reado
     .map(({ from, to }) => ({
       from,
       to,
-      events: wordsBetween(happened, from.ms, to.ms),
-      next: wordsBetween(happened, to.ms, to.ms + nextMs),
+      events: eventsBetween(happened, from.ms, to.ms),
+      next: eventsBetween(happened, to.ms, to.ms + consequenceMs),
     }));
 }

@@ -1,6 +1,6 @@
 /**
- * What happened in a simulated run, in sentences: faults, requests, messages, restarts and protocol
- * events.
+ * Describes a simulated run in sentences, for `explore.ts`: its faults, requests, messages,
+ * restarts and protocol events.
  */
 
 import { faultWords } from '#reports/trace/fault-words';
@@ -46,8 +46,8 @@ export function happenedIn(
 }
 
 /**
- * Restarts, and messages at the time of their delivery or loss, since that is what randomness
- * decides.
+ * Describes the restarts and messages of a run. A message is dated by its delivery or loss, since
+ * that is what randomness decides.
  */
 function betweenNodes(
   seen: readonly SimEvent[],

@@ -1,10 +1,10 @@
 /** Records a simulated repro for the playground, which steps through it. */
 
+import type { PlaygroundData } from 'dissent-study/playground/data';
+import { Recorder } from 'dissent-study/playground/recording';
 import type { FaultRecord } from '#nemesis/schedule/player';
 import { BadInput } from '#packages/core/errors';
 import { faultWords } from '#reports/trace/fault-words';
-import type { PlaygroundData } from '#src/builtin/playground/data';
-import { Recorder } from '#src/builtin/playground/recording';
 import type { SimCluster } from '../../../builtin/sim/index.ts';
 import { isSameFailure } from '../../../run/analyze/verdict.ts';
 import { allNodes } from '../../../run/spec/spares.ts';
@@ -24,15 +24,15 @@ export async function recordRepro({ spec, failure }: Repro): Promise<PlaygroundD
     cluster?.node(node).status(),
   );
   const { faults, endNs, verdict } = await runSimulated(spec, {
-    onCluster: (made) => {
-      cluster = made;
+    onCluster: (created) => {
+      cluster = created;
     },
     observe: (event) => recorder.observe(event),
     witness: (event) => recorder.witness(event),
   });
   const endMs = endNs / 1e6;
-  for (const fault of faults) tellOf(fault, recorder);
-  // The algorithm may have been fixed since.
+  for (const fault of faults) recordFault(fault, recorder);
+  // The run may pass now, if the algorithm was fixed after the repro was saved.
   const title = isSameFailure(verdict, failure)
     ? failure.explanation
     : `This run no longer fails. It was kept for: ${failure.explanation}`;
@@ -48,11 +48,11 @@ export async function recordRepro({ spec, failure }: Repro): Promise<PlaygroundD
   };
 }
 
-function tellOf(fault: FaultRecord, to: Recorder): void {
+function recordFault(fault: FaultRecord, to: Recorder): void {
   if (fault.outcome.kind === 'installed') to.tell('fault', fault.startNs / 1e6, faultWords(fault));
 }
 
-/** Links that a partition cut, in either direction. */
+/** Returns the links that a partition cut, in either direction. */
 function cutsOf({ detail, startNs, endNs }: FaultRecord): PlaygroundData['cuts'] {
   const { cut } = (detail ?? {}) as { readonly cut?: unknown };
   if (!Array.isArray(cut)) return [];

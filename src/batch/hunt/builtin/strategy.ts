@@ -1,4 +1,7 @@
-/** The strategy for built-in algorithms in simulation. */
+/**
+ * The test generator of a simulated hunt of a built-in algorithm. It maps each seed to a test, and
+ * adds costly final checks to a few seeds in rotation.
+ */
 
 import { independentStream } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -10,8 +13,8 @@ import { defaultKinds, drawBuiltinTest, faultSpace, hasRandomOptions } from './d
 import { builtinTurns } from './draw-final-checks.ts';
 
 /**
- * One test in four is dense, as for other systems. Its small limits need options that the user has
- * left to the hunt.
+ * Generates a test, which for one seed in four is dense: it has many short faults of few kinds. A
+ * dense test sets small limits, so it needs a hunt that may choose the options.
  */
 function generate(subject: HuntSubject, seed: number): TestSpec {
   const isDense =

@@ -1,30 +1,41 @@
-/** The crash points that a hunt knows, and the order in which it tries them. */
+/**
+ * Keeps the crash points that a hunt has observed, and ranks them to decide which to try next. A
+ * crash point is a moment at which a node can be crashed: the gap between two of its disk calls, or
+ * a log line.
+ *
+ * Each test reports the points that it reached as `Sighting`s. A crash chain is a test that crashes
+ * nodes at many points in a row. An election test has many leader changes and little data.
+ */
 
 import type { Trigger } from '#nemesis/schedule/trigger';
 import { type Random, shuffle } from '#packages/core/random/random';
+import { sum } from '#packages/core/sum';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { phases, type Sighting } from '../../../run/triggers/observer.ts';
 import { costOf } from '../generate/cost.ts';
 import { isElectionLayout } from '../situations/situation.ts';
 import { recurringOnly } from './recurring.ts';
 
-/** A test that reached a point, and where. */
+/** A test that reached a crash point, with the node and the time at which it did. */
 export interface Route extends Pick<Sighting, 'node' | 'ms' | 'sinceMs'> {
   readonly spec: TestSpec;
 }
 
 export interface CrashPoint {
   readonly name: string;
+  /** The disk calls `before` and `after` the point, or its `log` line. */
   readonly on: Trigger;
-  /** Occurrences in all tests. */
+  /** How often the point occurred, in all tests together. */
   seen: number;
-  /** By fault kind: the tests that were aimed at it. */
+  /** How many tests were aimed at the point, by fault kind. */
   readonly tries: Record<string, number>;
-  /** The fault kinds that were injected at it. */
+  /** The fault kinds that have been injected at the point. */
   covered: readonly string[];
-  /** Tests that were aimed at it since it was last seen. */
+  /** How many tests were aimed at the point since it was last seen. */
   misses: number;
-  /** The cheapest and the latest few, so that further tries have other workloads and options. */
+  /**
+   * The cheapest route and the latest few, so that further tries have other workloads and options.
+   */
   routes: readonly Route[];
 }
 
@@ -38,18 +49,20 @@ const maxPoints = 2000;
 const maxRoutes = 4;
 
 /**
- * Servers log far more kinds of lines than they have disk calls, and fewer of them mark a change of
- * durable state.
+ * One test in this many aims at a log line. Servers log far more kinds of lines than they have disk
+ * calls, and fewer of them mark a change of durable state.
  */
-const logOneIn = 6;
+const logLineOneIn = 6;
 
-/** The triggers of a chain. Each one that fires may cost a restart. */
+/**
+ * The most triggers in a crash chain: at disk calls, and in total. Each one that fires may cost a
+ * restart.
+ */
 const chainSize = { calls: 24, all: 48 };
 
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
 const triesOf = ({ tries }: CrashPoint): number => sum(Object.values(tries));
 
-/** For each point, the total over the points that share this key. */
+/** Returns a function that sums `amountOf` over all points that share a given point's key. */
 function totalsBy(
   points: readonly CrashPoint[],
   keyOf: (on: Trigger) => unknown,
@@ -62,61 +75,70 @@ function totalsBy(
 }
 
 /** Whether the point occurs while a node recovers or catches up. */
-export const followsReturn = ({ name }: CrashPoint): boolean =>
+export const isInRecovery = ({ name }: CrashPoint): boolean =>
   Object.values(phases).some((phase) => name.endsWith(phase));
 
-const next = (on: Trigger) => on.before ?? on.log;
-const previous = (on: Trigger) => on.after ?? on.log;
+const nextCall = (on: Trigger) => on.before ?? on.log;
+const previousCall = (on: Trigger) => on.after ?? on.log;
 
 /**
- * A kill before an fsync leaves the same files as one after it. A power loss discards most just
- * before an fsync, and that is also the call whose failure is most often mishandled. It can also
- * undo a rename that no fsync follows. The other combinations come later.
+ * Returns a penalty in rank for a fault that is unlikely to find anything at this point. A kill
+ * before an fsync leaves the same files as one after it. A power loss discards the most data just
+ * before an fsync, which is also the call whose failure is most often mishandled. A power loss can
+ * also undo a rename that no fsync follows.
  */
-function postponement({ on: { before, after } }: CrashPoint, kind: string): number {
+function rankPenalty({ on: { before, after } }: CrashPoint, kind: string): number {
   if (before === undefined) return 0;
   const isUnsynced = before.startsWith('fsync ') || after?.startsWith('rename ') === true;
-  return (isUnsynced === (kind === 'kill') ? 3 : 0) + (kind === 'disk' ? 1 : 0);
+  const isPoorFit = kind === 'kill' ? isUnsynced : !isUnsynced;
+  return (isPoorFit ? 3 : 0) + (kind === 'disk' ? 1 : 0);
 }
 
-/** Election tests are long and have hardly any data to lose, but reach many rare points. */
-const isElection = ({ spec }: Route): boolean => isElectionLayout(spec.focus);
+/**
+ * Whether a route is an election test. Those are long and have hardly any data to lose, but reach
+ * many rare points.
+ */
+const isElectionRoute = ({ spec }: Route): boolean => isElectionLayout(spec.focus);
 
-/** The points that only they reach wait until the others have had about one try. */
-const electionPostponement = 7;
+/**
+ * The penalty in rank for points that only election tests reach. They wait until the others have
+ * had about one try.
+ */
+const electionPenalty = 7;
 
-/** An earlier crash has too few writes to lose. */
+/** A crash before this many operations has too few writes to lose. */
 const minOperations = 12;
 
 /**
- * What a test costs until a few seconds after the point. Smaller clusters count as three nodes, or
- * no point would be tried with replicas.
+ * Estimates the cost of a route's test until a few seconds after the point, with a penalty if it
+ * has few writes. Clusters of fewer than three nodes count as three; otherwise a single node would
+ * always be cheapest, and no point would be tried with replicas.
  */
-function costAlong(route: Route): number {
+function routeCost(route: Route): number {
   const { spec, ms } = route;
-  const hasFewWrites = isElection(route) || (spec.rate * ms) / 1000 < minOperations;
+  const hasFewWrites = isElectionRoute(route) || (spec.rate * ms) / 1000 < minOperations;
   const cost = costOf({ ...spec, nodes: Math.max(3, spec.nodes), time: ms / 1000 + 3 });
   return cost * (hasFewWrites ? 10 : 1);
 }
 
-/** Returns the route that reaches its point at the least cost. There must be one. */
+/** Returns the route that reaches its point at the least cost. `routes` must not be empty. */
 export const cheapest = (routes: readonly Route[]): Route =>
-  routes.reduce((best, one) => (costAlong(one) < costAlong(best) ? one : best));
+  routes.reduce((best, one) => (routeCost(one) < routeCost(best) ? one : best));
 
 export class Catalog {
   readonly points = new Map<string, CrashPoint>();
   readonly #kinds: readonly string[];
-  /** By point: how many tests of this hunt have reached it. */
-  readonly #tests = new Map<string, number>();
-  /** By fault kind and point: how many chains of this hunt have included it. */
-  readonly #chains = new Map<string, number>();
+  /** How many tests of this hunt have reached each point. */
+  readonly #testsByPoint = new Map<string, number>();
+  /** How many chains of this hunt have included each pair of a fault kind and a point. */
+  readonly #chainsByAim = new Map<string, number>();
 
   /** Selects the sightings of a test that another test can reach. */
   readonly reachable: (sightings: readonly Sighting[]) => readonly Sighting[];
 
   /**
-   * `kinds`: the faults that the hunt may use. `repeats`: whether a test has the same execution
-   * every time.
+   * `kinds` are the faults that the hunt may use. `repeats` says whether a test has the same
+   * execution every time.
    */
   constructor(kinds: readonly string[], stored: readonly CrashPoint[] = [], repeats = true) {
     this.reachable = repeats ? (all) => all : recurringOnly(stored);
@@ -124,7 +146,7 @@ export class Catalog {
     for (const point of stored) this.points.set(point.name, { ...point });
   }
 
-  /** The fault kinds that apply to a point. */
+  /** Returns the fault kinds that apply to a point. */
   kindsAt({ on }: CrashPoint): readonly string[] {
     const canFail = /^(write|fsync|create) /.test(on.before ?? '');
     return ['kill', 'power-loss', ...(canFail ? ['disk'] : [])].filter((kind) =>
@@ -132,7 +154,10 @@ export class Catalog {
     );
   }
 
-  /** `spec`: the test, if others may be derived from it. */
+  /**
+   * Records that a test reached a point. If `spec` is given, that test becomes a route, from which
+   * others may be derived.
+   */
   add({ name, on, count, faults, ...where }: Sighting, spec: TestSpec | undefined): void {
     if (!this.points.has(name) && this.points.size < maxPoints) {
       this.points.set(name, { name, on, seen: 0, tries: {}, covered: [], misses: 0, routes: [] });
@@ -140,7 +165,7 @@ export class Catalog {
     const point = this.points.get(name);
     if (point === undefined) return;
     point.seen += count;
-    this.#tests.set(name, (this.#tests.get(name) ?? 0) + 1);
+    this.#testsByPoint.set(name, (this.#testsByPoint.get(name) ?? 0) + 1);
     point.misses = 0;
     point.covered = [...new Set([...point.covered, ...faults])];
     if (spec === undefined) return;
@@ -148,9 +173,9 @@ export class Catalog {
     point.routes = [...new Set([cheapest(routes), ...routes.slice(-maxRoutes)])];
   }
 
-  /** The point and fault for the next test, which count as tried from now on. */
+  /** Chooses the point and the fault for the next test, and counts them as tried. */
   take(random: Random): Aim | undefined {
-    const wantsLog = random.below(logOneIn) === 0;
+    const wantsLog = random.below(logLineOneIn) === 0;
     const all = this.#ranked(random).filter(({ point }) => point.routes.length > 0);
     const aim = all.find(({ point }) => (point.on.log !== undefined) === wantsLog) ?? all[0];
     if (aim === undefined) return undefined;
@@ -160,8 +185,8 @@ export class Catalog {
   }
 
   /**
-   * Crashes that are not covered yet, at points that this test passes, in the order in which to try
-   * them.
+   * Returns the crashes that are not covered yet at points that this test passes, in the order in
+   * which to try them.
    */
   along(spec: TestSpec, random: Random): readonly Aim[] {
     return this.#ranked(random).filter(
@@ -173,20 +198,20 @@ export class Catalog {
   }
 
   /**
-   * The crashes that follow `first` in a chain, with distinct triggers. They are of its kind,
-   * because one crash serves all triggers that fire in the same step. They get no exposure, so they
-   * do not count as tries.
+   * Chooses the crashes that follow `first` in a chain, with distinct triggers. They all have its
+   * fault kind, because one crash serves all triggers that fire in the same step. They do not count
+   * as tries, because no fault sequence follows them to expose their damage.
    */
   takeChain(first: Aim, random: Random): readonly Aim[] {
     const keyOf = ({ kind, point }: Aim): string => `${kind} ${point.name}`;
-    const countOf = (aim: Aim): number => this.#chains.get(keyOf(aim)) ?? 0;
+    const countOf = (aim: Aim): number => this.#chainsByAim.get(keyOf(aim)) ?? 0;
     const rankOf = (aim: Aim): number =>
       countOf(aim) + (aim.point.covered.includes(aim.kind) ? 2 : 0);
     const ranked = this.#ranked(random, [first.kind])
       .filter(({ point }) => point !== first.point)
       .toSorted(
         (a, b) =>
-          rankOf(a) - rankOf(b) || Number(followsReturn(b.point)) - Number(followsReturn(a.point)),
+          rankOf(a) - rankOf(b) || Number(isInRecovery(b.point)) - Number(isInRecovery(a.point)),
       );
     const distinct = [
       ...Map.groupBy(ranked, ({ point }) => JSON.stringify(point.on)).values(),
@@ -195,35 +220,42 @@ export class Catalog {
       ...distinct.filter(({ point }) => point.on.before).slice(0, chainSize.calls),
       ...distinct.filter(({ point }) => point.on.log),
     ].slice(0, chainSize.all);
-    for (const aim of chain) this.#chains.set(keyOf(aim), countOf(aim) + 1);
+    for (const aim of chain) this.#chainsByAim.set(keyOf(aim), countOf(aim) + 1);
     return chain;
   }
 
   /**
-   * The least tried first, and among those the rarest. Threads interleave their calls in many ways,
-   * so tries and rarity are counted for each of a gap's two calls as well: every call is tried once
-   * before any is tried with all its neighbours.
+   * Ranks all pairs of a point and a fault kind: the least tried first, and among those the rarest.
+   * Threads interleave their calls in many ways, so tries and rarity are also counted for the call
+   * before and the call after a point. Thus every call is tried once before any is tried with all
+   * its neighbours.
    */
   #ranked(random: Random, kinds = this.#kinds): readonly Aim[] {
     const points = [...this.points.values()];
-    const ofCalls = (amountOf: (point: CrashPoint) => number) => {
-      const totals = [next, previous].map((keyOf) => totalsBy(points, keyOf, amountOf));
+    // Sums an amount over the points with the same next call, and over those with the same previous
+    // call. A point gets the smaller sum.
+    const minOverAdjacentCalls = (amountOf: (point: CrashPoint) => number) => {
+      const totals = [nextCall, previousCall].map((keyOf) => totalsBy(points, keyOf, amountOf));
       return (point: CrashPoint): number => Math.min(...totals.map((of) => of(point)));
     };
-    const [tried, seen] = [ofCalls(triesOf), ofCalls((point) => point.seen)];
-    // A loop in one test repeats its calls more often than all tests repeat those of a start.
-    const tests = ofCalls(({ name }) => this.#tests.get(name) ?? 0);
+    const [tried, seen] = [
+      minOverAdjacentCalls(triesOf),
+      minOverAdjacentCalls((point) => point.seen),
+    ];
+    // Rarity is measured in tests before occurrences, because a loop in one test can repeat its
+    // calls more often than the calls of a node's start occur in all tests together.
+    const tests = minOverAdjacentCalls(({ name }) => this.#testsByPoint.get(name) ?? 0);
     const aims = kinds.flatMap((kind) => {
       const fitting = points.filter((point) => this.kindsAt(point).includes(kind));
       if (fitting.length === 0) return [];
-      const triedSo = ofCalls(({ tries }) => tries[kind] ?? 0);
+      const triedWithKind = minOverAdjacentCalls(({ tries }) => tries[kind] ?? 0);
       return fitting.map((point) => {
-        const rank = 4 * (point.tries[kind] ?? 0) + 2 * triedSo(point) + tried(point);
-        const late = point.routes.every(isElection) ? electionPostponement : 0;
+        const rank = 4 * (point.tries[kind] ?? 0) + 2 * triedWithKind(point) + tried(point);
+        const routePenalty = point.routes.every(isElectionRoute) ? electionPenalty : 0;
         return {
           point,
           kind,
-          rank: rank + late + postponement(point, kind),
+          rank: rank + routePenalty + rankPenalty(point, kind),
           tests: tests(point),
           seen: seen(point),
         };

@@ -1,4 +1,10 @@
-/** Repeats a test up to a suspicious response, and injects the faults that would expose it. */
+/**
+ * Derives follow-up tests. Some responses are wrong only in some designs, such as the
+ * acknowledgement of a write that no majority has synced. A follow-up repeats a test up to such a
+ * suspicious response, and injects the faults that would expose it.
+ *
+ * A `Suspicion` records such a response, with its node and time. `t` is the election timeout in ms.
+ */
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
@@ -13,22 +19,23 @@ import { testWith } from './derive.ts';
 interface FollowUp {
   /** The fault kinds that the hunt must allow. */
   readonly needs: readonly string[];
-  slots(suspicion: Suspicion, space: FaultSpace): readonly ScheduleEntry[];
+  entries(suspicion: Suspicion, space: FaultSpace): readonly ScheduleEntry[];
 }
 
-/** The response has reached its client. */
+/** Returns a time just after the response has reached its client. */
 const justAfter = ({ ms }: Suspicion): number => ms + 0.001;
 
 /**
- * All nodes lose power, and those without the write elect a leader. No client can replace the lost
- * value before the final reads.
+ * Exposes an unsynced write: all nodes lose power, and those without the write elect a leader.
+ * Clients are cut off, so that none replaces the lost value before the final reads.
  */
-const blackout: FollowUp = {
+const exposeUnsyncedWrite: FollowUp = {
   needs: ['power-loss'],
-  slots(suspicion, { t }) {
+  entries(suspicion, { t }) {
     const at = justAfter(suspicion);
     return [
       { at, for: t / 10, target: 'all', fault: { kind: 'power-loss' } },
+      // The `active` nodes are those that have synced the write.
       ...suspicion.active.map((target) => ({ at, for: 4 * t, target, fault: isolate })),
       { at, for: 4 * t, target: 'all', fault: { kind: 'client-cut' } },
     ];
@@ -36,23 +43,23 @@ const blackout: FollowUp = {
 };
 
 /**
- * The node keeps its clients and its lease while the others move on. Election tests already do so
- * without a clock fault.
+ * Exposes a local read: the node keeps its clients and its lease while the others move on. Election
+ * tests already do that without a clock fault.
  */
-const deposition: FollowUp = {
+const exposeLocalRead: FollowUp = {
   needs: ['partition', 'clock'],
-  slots(suspicion, { t }) {
-    const slot = { at: justAfter(suspicion), for: 8 * t, target: suspicion.node };
+  entries(suspicion, { t }) {
+    const entry = { at: justAfter(suspicion), for: 8 * t, target: suspicion.node };
     return [
-      { ...slot, fault: isolate },
-      { ...slot, fault: { kind: 'clock', mode: 'jump', offsetMs: -slot.for } },
+      { ...entry, fault: isolate },
+      { ...entry, fault: { kind: 'clock', mode: 'jump', offsetMs: -entry.for } },
     ];
   },
 };
 
 const followUps: Readonly<Record<Suspicion['kind'], FollowUp>> = {
-  'unsynced-write': blackout,
-  'local-read': deposition,
+  'unsynced-write': exposeUnsyncedWrite,
+  'local-read': exposeLocalRead,
 };
 
 const isAllowed = ({ needs }: FollowUp, kinds: readonly string[]): boolean =>
@@ -62,24 +69,25 @@ const isAllowed = ({ needs }: FollowUp, kinds: readonly string[]): boolean =>
 export const hasFollowUps = (kinds: readonly string[]): boolean =>
   Object.values(followUps).some((one) => isAllowed(one, kinds));
 
-interface Lead {
-  /** Of the latest test that had any. */
+interface Progress {
+  /** The latest test that had suspicious responses of this kind, with those responses. */
   found: { readonly spec: TestSpec; readonly suspicions: readonly Suspicion[] } | undefined;
   tries: number;
+  /** The number of the call of `take` from which the next follow-up is due. */
   dueTurn: number;
 }
 
 export class FollowUps {
   readonly #kinds: readonly string[];
-  readonly #leads = new Map<Suspicion['kind'], Lead>();
+  readonly #byKind = new Map<Suspicion['kind'], Progress>();
   #turn = 0;
 
-  /** `kinds`: the faults that the hunt may use. */
+  /** `kinds` are the faults that the hunt may use. */
   constructor(kinds: readonly string[]) {
     this.#kinds = kinds;
   }
 
-  /** The test must have passed. */
+  /** Records the suspicious responses of a test, which must have passed. */
   add(spec: TestSpec, all: readonly Suspicion[]): void {
     const usable = all.filter(
       ({ kind, ms }) =>
@@ -87,17 +95,18 @@ export class FollowUps {
         !spec.schedule.some((one) => isHarmful(one) && one.at <= ms),
     );
     for (const [kind, suspicions] of Map.groupBy(usable, (one) => one.kind))
-      this.#leads.set(kind, {
+      this.#byKind.set(kind, {
         tries: 0,
         dueTurn: 0,
-        ...this.#leads.get(kind),
+        ...this.#byKind.get(kind),
         found: { spec, suspicions },
       });
   }
 
   /**
-   * The next test, if one is due. A correct design may be suspicious in every test, so the pause
-   * doubles after each try. `time`: the duration in seconds, if the user has set it.
+   * Returns the next follow-up test, if one is due. A correct design may look suspicious in every
+   * test, so the interval between follow-ups of one kind doubles after each. `time` is the duration
+   * in seconds, if the user has set it.
    */
   take(
     random: Random,
@@ -105,19 +114,19 @@ export class FollowUps {
     time: number | undefined,
   ): TestSpec | undefined {
     this.#turn += 1;
-    const lead = this.#leads.values().find(({ found, dueTurn }) => found && dueTurn <= this.#turn);
-    if (lead?.found === undefined) return undefined;
-    const { spec, suspicions } = lead.found;
-    lead.found = undefined;
-    lead.tries += 1;
-    lead.dueTurn = this.#turn + 2 ** lead.tries;
+    const due = this.#byKind.values().find(({ found, dueTurn }) => found && dueTurn <= this.#turn);
+    if (due?.found === undefined) return undefined;
+    const { spec, suspicions } = due.found;
+    due.found = undefined;
+    due.tries += 1;
+    due.dueTurn = this.#turn + 2 ** due.tries;
     const [suspicion, space] = [pick(random, suspicions), spaceOf(spec)];
-    const slots = followUps[suspicion.kind]
-      .slots(suspicion, space)
-      .map((slot) => ({ ...slot, sequence: suspicion.kind }));
-    const endMs = time === undefined ? Math.ceil(endOf(slots)) : time * 1000;
+    const entries = followUps[suspicion.kind]
+      .entries(suspicion, space)
+      .map((entry) => ({ ...entry, sequence: suspicion.kind }));
+    const endMs = time === undefined ? Math.ceil(endOf(entries)) : time * 1000;
     return {
-      ...testWith(slots, { route: { spec, ms: suspicion.ms }, space }, endMs),
+      ...testWith(entries, { route: { spec, ms: suspicion.ms }, space }, endMs),
       focus: 'follow-up',
     };
   }

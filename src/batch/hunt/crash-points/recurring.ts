@@ -1,5 +1,9 @@
 /**
- * No mask recognizes every random name, and a real cluster never creates such a directory again.
+ * Filters out the crash points of real clusters that no later test can reach: those in directories
+ * with random names. Paths are masked, but no mask recognizes every random name.
+ *
+ * A crash point is the gap between two disk calls of a node, each written as an operation and a
+ * path.
  */
 
 import { dirname } from 'node:path/posix';
@@ -13,8 +17,8 @@ const directoriesOf = ({ on: { before, after } }: Point): string[] =>
   [before, after].map((call = '') => dirname(call.replace(/^\w+ /, '')));
 
 /**
- * Returns a filter for the points of one test after another. It keeps those in directories that an
- * earlier test had too.
+ * Returns a filter to call with the points of each test in turn. It keeps those in directories that
+ * an earlier test had too.
  */
 export function recurringOnly(stored: readonly Point[] = []) {
   const known = new Set(['.', ...stored.flatMap(directoriesOf)]);

@@ -1,8 +1,12 @@
 /**
- * Crash point enumeration, after ALICE and PACE (OSDI 2014, 2016): every test reports the crash
- * points that it reached, and half of the seeds that are not election tests inject a fault at one
- * of them instead of generating a test of their own. A few seeds follow up a suspicious response in
- * the same way.
+ * Enumerates crash points, after ALICE and PACE (OSDI 2014, 2016). A crash point is a disk call or
+ * a log line at which a node can be crashed, and every test reports those that it reached (its
+ * sightings). About half of the seeds then run a derived test instead of generating their own: it
+ * repeats an earlier test (the route) up to one point, and injects a fault there.
+ *
+ * Seeds that are meant for election tests, which have many leader changes and little data, are not
+ * used for that. A few seeds of any kind repeat a test up to a suspicious response instead (see
+ * `follow-ups.ts`). The derived tests depend only on the seeds, and not on the number of workers.
  */
 
 import { serial } from '#nemesis/world/serial';
@@ -40,30 +44,40 @@ export interface Observed {
   readonly suspicions?: readonly Suspicion[] | undefined;
 }
 
-/** Tests that only observe, unless points are stored. */
-const warmUp = 6;
-/** The other crashes get a sequence, without which peers may repair their damage. */
+/** This many first tests only observe crash points, unless the corpus already has some. */
+const warmUpTests = 6;
+/**
+ * One crash test in this many is a chain, which crashes nodes at many points in a row. The others
+ * get a fault sequence, without which peers may repair the damage.
+ */
 const chainOneIn = 2;
 const saveEveryMs = 60_000;
-/** A test with more entries at crash points has too much of a history to extend. */
+/**
+ * A test with more faults at crash points than this is too complex to derive further tests from.
+ */
 const maxAimedEntries = 8;
 
 interface Derived {
   readonly spec: TestSpec;
-  /** See `armedLate`. */
+  /** The same test with late triggers, which can branch from a checkpoint. See `armedLate`. */
   readonly late: TestSpec | undefined;
 }
 
-/** A repro needs the early triggers, because shrinking and edits move its point. */
+/**
+ * Runs a derived test, with late triggers if possible. A failed test runs again with the early
+ * triggers. A repro needs those, because shrinking and edits to the program change when the point
+ * is reached.
+ */
 async function runDerived<T extends Observed | undefined>(
   { spec, late }: Derived,
   run: (spec: TestSpec) => Promise<T>,
 ): Promise<T> {
-  const isNew = (one: T): boolean => one !== undefined && newSymptoms(one.verdict).length > 0;
+  const hasNewFailure = (one: T): boolean =>
+    one !== undefined && newSymptoms(one.verdict).length > 0;
   const observed = await run(late ?? spec);
-  if (late === undefined || !isNew(observed)) return observed;
+  if (late === undefined || !hasNewFailure(observed)) return observed;
   const again = await run(spec);
-  return isNew(again) ? again : observed;
+  return hasNewFailure(again) ? again : observed;
 }
 
 export class CrashPointSearch {
@@ -71,8 +85,11 @@ export class CrashPointSearch {
   readonly #world: TestSpec['world'];
   readonly #kinds: readonly string[];
   readonly #catalog: Catalog;
-  /** Has every result as soon as it arrives, and so must not influence a test. */
-  readonly #reported: Catalog;
+  /**
+   * The catalog for the summary. It gets every result as soon as it arrives, in no fixed order, and
+   * so must not influence any test.
+   */
+  readonly #summaryCatalog: Catalog;
   readonly #followUps: FollowUps;
   readonly #turns: Turns;
   readonly #store: PointStore | undefined;
@@ -94,10 +111,10 @@ export class CrashPointSearch {
     this.#followUps = new FollowUps(kinds);
     const stored = store?.load(kinds);
     const repeats = !worldKindOf({ world }).hasHosts;
-    const atPoints = hasCrashPoints(subject, kinds) ? kinds : [];
-    this.#catalog = new Catalog(atPoints, stored, repeats);
-    this.#reported = new Catalog(atPoints, stored, repeats);
-    this.#tests = this.#catalog.points.size > 0 ? warmUp : 0;
+    const crashPointKinds = hasCrashPoints(subject, kinds) ? kinds : [];
+    this.#catalog = new Catalog(crashPointKinds, stored, repeats);
+    this.#summaryCatalog = new Catalog(crashPointKinds, stored, repeats);
+    this.#tests = this.#catalog.points.size > 0 ? warmUpTests : 0;
   }
 
   /**
@@ -110,7 +127,9 @@ export class CrashPointSearch {
   ): Promise<T> {
     const started = await this.#inOrder('', async () => {
       const name = planOf(this.#subject, this.#world, seed).name;
-      const derived = (await this.#yields(seed, name)) ? this.#derive(seed, name) : undefined;
+      const derived = (await this.#runsDerivedTest(seed, name))
+        ? this.#derive(seed, name)
+        : undefined;
       if (derived === undefined) this.#turns.noteGenerated(name);
       const result = derived ? runDerived(derived, run) : run(undefined);
       this.#tests += 1;
@@ -118,21 +137,21 @@ export class CrashPointSearch {
       return { result };
     });
     const observed = await started.result;
-    for (const sighting of this.#reported.reachable(observed?.sightings ?? []))
-      this.#reported.add(sighting, undefined);
+    for (const sighting of this.#summaryCatalog.reachable(observed?.sightings ?? []))
+      this.#summaryCatalog.add(sighting, undefined);
     return observed;
   }
 
-  /** Stores the points. */
+  /** Saves the points in the corpus, if there is one. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#store === undefined) return;
     await this.#feedback.catchUp(0);
     this.#store.save([...this.#catalog.points.values()]);
   }
 
-  /** Includes the earlier hunts of the corpus. */
+  /** Returns the coverage of each point, including that of earlier hunts with the same corpus. */
   coverage(): readonly CrashPointCoverage[] {
-    return [...this.#reported.points.values()]
+    return [...this.#summaryCatalog.points.values()]
       .map((point) => {
         const faults = [...this.#catalog.kindsAt(point)];
         const covered = faults.filter((kind) => point.covered.includes(kind));
@@ -141,12 +160,12 @@ export class CrashPointSearch {
       .filter(({ faults }) => faults.length > 0);
   }
 
-  async #yields(seed: number, name: SituationName): Promise<boolean> {
+  async #runsDerivedTest(seed: number, name: SituationName): Promise<boolean> {
     const [turns, isElection] = [this.#turns, isElectionLayout(name)];
     const isDue = isElection
       ? turns.isDue(seed) && hasFollowUps(this.#kinds)
       : turns.wants(seed, name);
-    if (!isDue || this.#tests < warmUp) return false;
+    if (!isDue || this.#tests < warmUpTests) return false;
     await this.#catchUp();
     return isElection || turns.take(seed, name);
   }
@@ -174,7 +193,7 @@ export class CrashPointSearch {
     return { spec, late: armedLate(spec, route, space.t) };
   }
 
-  /** Only where restarts are cheap. */
+  /** Whether this crash begins a chain. Chains run only where restarts are cheap. */
   #startsChain({ kind }: Aim): boolean {
     const isCostly = this.#subject.hasCostlyStart || worldKindOf({ world: this.#world }).hasHosts;
     if (isCostly || !['kill', 'power-loss'].includes(kind)) return false;
@@ -193,15 +212,17 @@ export class CrashPointSearch {
     const { spec, verdict, facts, sightings = [], suspicions = [] } = observed;
     this.#turns.learn(facts?.claims);
     const schedule = spec?.schedule ?? [];
-    // A test that is derived from a failure would find it again.
+    // Only a passing test is usable, because a test that is derived from a failure would find it
+    // again.
     const isUsable =
       verdict.kind === 'passed' &&
       schedule.filter(({ on }) => on?.before ?? on?.log).length <= maxAimedEntries;
     if (spec && isUsable && !isDerived) this.#followUps.add(spec, suspicions);
     for (const sighting of this.#catalog.reachable(sightings)) {
-      const isNeeded = !isDerived || !this.#catalog.points.get(sighting.name)?.routes.length;
+      // A derived test becomes a route only to a point that has no other.
+      const needsRoute = !isDerived || !this.#catalog.points.get(sighting.name)?.routes.length;
       const isRoute =
-        isUsable && isNeeded && !schedule.some((one) => isHarmful(one) && one.at <= sighting.ms);
+        isUsable && needsRoute && !schedule.some((one) => isHarmful(one) && one.at <= sighting.ms);
       this.#catalog.add(sighting, isRoute ? spec : undefined);
     }
   }
@@ -214,8 +235,9 @@ export const hasCrashPoints = (subject: HuntSubject, kinds: readonly string[]): 
   (kinds.includes('kill') || kinds.includes('power-loss'));
 
 /**
- * Creates the hunt's search for crash points, with those that the corpus has stored. Undefined for
- * a hunt without crash points and follow-ups. Throws BadInput for an unusable corpus.
+ * Creates the hunt's search for crash points, beginning with those in the corpus. Returns undefined
+ * for a hunt that can have neither crash points nor follow-ups. Throws BadInput for an unusable
+ * corpus.
  */
 export function crashPointSearchOf(
   subject: HuntSubject,
@@ -228,7 +250,8 @@ export function crashPointSearchOf(
     readonly onTrouble?: ((message: string) => void) | undefined;
   },
 ): CrashPointSearch | undefined {
-  // Its disk calls are Dissent's own, and its many tests crash after its writes and events anyway.
+  // A node without I/O of its own needs no search: its disk calls are Dissent's, and its many tests
+  // already crash it after its writes and events.
   if (!hasOwnIo(subject.system)) return undefined;
   const kinds = kindsOf(subject, world);
   if (!hasCrashPoints(subject, kinds)) {

@@ -1,6 +1,10 @@
 /**
- * The crash points in a corpus. Each hunt replaces the files that it has read by one of its own, so
- * shards can share or merge folders.
+ * Stores crash points in a corpus, so that later hunts continue the search. Each hunt replaces the
+ * files that it has read by one of its own, so shards can share or merge folders.
+ *
+ * A crash point is a disk call or a log line at which tests crash a node, and a route is a test
+ * that reached it. The corpus is the folder of `--corpus`, and shards are hunts that split the
+ * seeds among them.
  */
 
 import { hash } from 'node:crypto';
@@ -10,15 +14,14 @@ import { z } from 'zod';
 import { sourceOf, triggerSchema } from '#nemesis/schedule/trigger';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import { BadInput } from '#packages/core/errors';
-import { refuseNewer, stamped } from '#packages/core/format';
+import { stamped } from '#packages/core/format';
 import { formatFields } from '#packages/core/format-fields';
-import { readUserJson } from '#packages/core/user-files/json';
-import { validated } from '../../../run/folder/document.ts';
+import { readDocument, validated } from '../../../run/folder/document.ts';
 import { writeWhole } from '../../../run/folder/folder.ts';
 import { targetableNodes, withDefaults } from '../../../run/spec/build-spec.ts';
 import { specSchema, type TestSpec } from '../../../run/spec/spec.ts';
 import { canObserve } from '../../../run/triggers/observable.ts';
-import { corpusPathOf } from '../states/corpus-folder.ts';
+import { corpusPathOf } from '../corpus.ts';
 import type { HuntSubject } from '../subject.ts';
 import type { CrashPoint } from './catalog.ts';
 
@@ -36,7 +39,7 @@ const fileSchema = z.strictObject({
       tries: z.record(z.string(), amount),
       covered: z.array(z.string()),
       misses: amount,
-      /** `test` is an index into `tests`. */
+      /** The routes to the point. `test` is an index into `tests`. */
       routes: z.array(
         z.strictObject({ test: amount, node: z.string(), ms: amount, sinceMs: amount }),
       ),
@@ -44,10 +47,16 @@ const fileSchema = z.strictObject({
   ),
 });
 
-/** After this many, the point has probably left the program. */
+/**
+ * A point is dropped once this many tests in a row have missed it, because the program probably no
+ * longer has it.
+ */
 const maxMisses = 3;
 
-/** Shards start from the same counts, so their sum would count those twice. */
+/**
+ * Merges two records of one point. It takes the larger of two counts: shards start from the same
+ * counts, which a sum would count twice.
+ */
 function merged(one: CrashPoint, other: CrashPoint): CrashPoint {
   const tries = { ...one.tries };
   for (const [fault, count] of Object.entries(other.tries))
@@ -84,8 +93,8 @@ export class PointStore {
   }
 
   /**
-   * A file that cannot be used is reported and left in place. `kinds`: the faults that are allowed
-   * today.
+   * Loads and merges the stored points. A file that cannot be used is reported and left in place.
+   * `kinds` are the faults that this hunt allows.
    */
   load(kinds: readonly string[]): readonly CrashPoint[] {
     const names = readdirSync(this.#path).filter(
@@ -106,9 +115,7 @@ export class PointStore {
   }
 
   #read(file: string, kinds: readonly string[]): readonly CrashPoint[] {
-    const input = readUserJson(file, 'the crash points');
-    refuseNewer(input, file);
-    const { tests, points } = validated(fileSchema, input, file);
+    const { tests, points } = validated(fileSchema, readDocument(file), file);
     const { system, systemFile } = this.#subject;
     const specs = tests.map((test) => {
       if (!test.schedule.every(({ fault }) => kinds.includes(fault.kind))) return undefined;
@@ -127,7 +134,10 @@ export class PointStore {
     }));
   }
 
-  /** A failure to write is reported, and does not end the hunt. */
+  /**
+   * Replaces the loaded files by one with these points. A failure to write is reported, and does
+   * not end the hunt.
+   */
   save(all: readonly CrashPoint[]): void {
     const indices = new Map<TestSpec, number>();
     const indexOf = (spec: TestSpec) =>

@@ -1,56 +1,82 @@
-/** Decides which seeds give up their own test for one that is derived from an earlier test. */
+/**
+ * Divides a hunt's seeds between generated tests and derived tests, which repeat an earlier test up
+ * to a disk call or a log line and crash a node there.
+ *
+ * Each seed's generated test aims at one situation, such as a shutdown or a full disk, and a round
+ * is one cycle of seeds through all situations. About half of the seeds are due for a derived test,
+ * but a seed keeps its generated test while its situation still needs one.
+ */
 
 import { type Claim, isMissed } from '#packages/core/claim';
 import { type SituationName, situations } from '../situations/table.ts';
 
-/** A system may be unable to show a situation. */
-const triesMax = 3;
+/**
+ * The most generated tests that are reserved for a situation that no test has reached. There is a
+ * limit because the system may be unable to reach it.
+ */
+const unreachedTestsMax = 3;
+/** The most derived tests that may be waiting for a later seed. */
 const postponedMax = 3;
+
+const goldenFraction = 0.618_033_988_75;
 
 /** Decides which seeds run a derived test instead of their own. */
 export class Turns {
-  readonly #length: number;
-  readonly #tries = new Map<SituationName, number>();
-  readonly #shown = new Set<string>();
+  readonly #roundLength: number;
+  readonly #generatedTests = new Map<SituationName, number>();
+  readonly #reached = new Set<string>();
   #postponed = 0;
 
-  /** `length`: of a round of seeds. */
-  constructor(length: number) {
-    this.#length = length;
+  /** `roundLength` is the number of seeds in a round. */
+  constructor(roundLength: number) {
+    this.#roundLength = roundLength;
   }
 
   /**
-   * Half of the seeds, and the other half in the next round. Within a round, multiples of the
-   * golden ratio spread evenly over the shards.
+   * Whether the seed is due for a derived test. Half of the seeds of a round are, and the other
+   * half in the next round. Multiples of the golden ratio spread them evenly over the shards.
    */
   isDue(seed: number): boolean {
-    const round = Math.floor(seed / this.#length);
-    return ((seed % this.#length) * 0.618_033_988_75 + (round % 2) / 2) % 1 < 0.5;
+    const round = Math.floor(seed / this.#roundLength);
+    const position = (seed % this.#roundLength) * goldenFraction;
+    const shift = (round % 2) / 2;
+    return (position + shift) % 1 < 0.5;
   }
 
   /**
-   * A test with megabytes of values costs as much as several others, so it runs only while owed.
+   * Whether the seed is a candidate for a derived test. A situation with megabytes of values always
+   * is, because its test costs as much as several others.
    */
   wants(seed: number, name: SituationName): boolean {
     return this.isDue(seed) || this.#postponed > 0 || situations[name].test?.bytes !== undefined;
   }
 
-  /** A seed whose situation is still owed keeps its test, and a later one gives up its own. */
+  /**
+   * Decides whether a candidate runs a derived test. If its situation still needs tests, the seed
+   * keeps its own, and the derived test is postponed to a later seed.
+   */
   take(seed: number, name: SituationName): boolean {
-    const isUnshown = situations[name].isReached !== undefined && !this.#shown.has(name);
-    // Crash points are owed too, and get the one situation that aims at nothing.
-    const isOwed = name !== 'anything' && (this.#tries.get(name) ?? 0) < (isUnshown ? triesMax : 1);
-    const postponed = this.#postponed + Number(this.isDue(seed)) - Number(!isOwed);
+    const isUnreached = situations[name].isReached !== undefined && !this.#reached.has(name);
+    // A derived test may always replace a test of `anything`, the situation that aims at nothing.
+    const testsNeeded = isUnreached ? unreachedTestsMax : 1;
+    const needsOwnTest = name !== 'anything' && (this.#generatedTests.get(name) ?? 0) < testsNeeded;
+    // A due seed adds one derived test to the backlog, and a seed that runs one removes one.
+    const postponed = this.#postponed + Number(this.isDue(seed)) - Number(!needsOwnTest);
     this.#postponed = Math.max(0, Math.min(postponedMax, postponed));
-    return !isOwed;
+    return !needsOwnTest;
   }
 
+  /** Records that a seed of this situation runs its generated test. */
   noteGenerated(name: SituationName): void {
-    this.#tries.set(name, (this.#tries.get(name) ?? 0) + 1);
+    this.#generatedTests.set(name, (this.#generatedTests.get(name) ?? 0) + 1);
   }
 
+  /**
+   * Records the situations that a finished test has reached, which are its claims of the kind
+   * `scenario`.
+   */
   learn(claims: readonly Claim[] = []): void {
     for (const claim of claims)
-      if (claim.kind === 'scenario' && !isMissed(claim)) this.#shown.add(claim.name);
+      if (claim.kind === 'scenario' && !isMissed(claim)) this.#reached.add(claim.name);
   }
 }

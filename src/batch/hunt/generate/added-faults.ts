@@ -1,4 +1,10 @@
-/** What a plan adds to the schedule of any layout: held messages, shutdowns and corruption. */
+/**
+ * Adds faults to a finished schedule: held messages, which a partition delays instead of dropping;
+ * graceful shutdowns; and file corruption. The seed's `Plan` decides which tests get them.
+ *
+ * An entry's `sequence` names the series of related faults to which it belongs. `t` is the election
+ * timeout in ms.
+ */
 
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random, shuffle } from '#packages/core/random/random';
@@ -11,8 +17,8 @@ import type { Plan } from './plan.ts';
 import { between, logUniform } from './sampling.ts';
 import { electionTimeoutOf, type FaultSpace } from './space.ts';
 
-/** They restart a node, or cause an election. */
-const upheavals = ['kill', 'power-loss', 'pause', 'partition', 'transfer'];
+/** The fault kinds that restart a node or cause an election. Messages are held across these. */
+const disruptiveKinds = ['kill', 'power-loss', 'pause', 'partition', 'transfer'];
 
 const holdsMax = 2;
 
@@ -26,18 +32,19 @@ export function withHeldMessages(spec: TestSpec, space: FaultSpace): TestSpec {
   const random = independentStream(spec.seed, 'held-messages');
   const lastMs = Math.floor(1000 * spec.time - t / 2);
   const faults = spec.schedule.filter(
-    ({ on, at, fault }) => !on && at + t < lastMs && upheavals.includes(fault.kind),
+    ({ on, at, fault }) => !on && at + t < lastMs && disruptiveKinds.includes(fault.kind),
   );
   const holds = shuffle(random, faults)
     .slice(0, holdsMax)
     .map(({ at, for: ms, target, sequence }): ScheduleEntry => {
       const earlyMs = Math.min(at, logUniform(random, t / 20, t / 2));
       const connections = holdsConnections && pick(random, ['one', 'established']);
-      // What a node has sent survives its restart, whereas its incoming connections are reset.
+      // Mostly outgoing messages are held. They survive the node's restart, whereas its incoming
+      // connections are reset.
       const direction = pick(random, ['out', 'out', 'in']);
       return {
         at: at - earlyMs,
-        // Until the requests of that time have timed out, too.
+        // The hold also lasts until the requests that were pending at the fault have timed out.
         for: earlyMs + Math.max(Math.min(ms, 4 * t), spec.opTimeoutMs) + between(random, 0, 2 * t),
         fault: { ...hold, direction, ...(connections && { connections }) },
         target: [...nodes, 'leader'].includes(target) ? target : pick(random, nodes),
@@ -47,15 +54,17 @@ export function withHeldMessages(spec: TestSpec, space: FaultSpace): TestSpec {
   return { ...spec, schedule: inTimeOrder([...spec.schedule, ...compose(holds, space, lastMs)]) };
 }
 
-/** Time to transfer leadership and to flush, in election timeouts. */
+/** A grace period that suffices to transfer leadership and to flush, in election timeouts. */
 const ampleGrace = 3;
 const maxGraceMs = 10_000;
 
 /**
- * Turns some kills into graceful shutdowns. Half of the grace periods are so short that the kill
- * falls into the shutdown. A triggered kill stays, because it has to come at once.
+ * Turns the kills of some tests into graceful shutdowns. Half of the grace periods are so short
+ * that the kill interrupts the shutdown. A triggered kill is unchanged, because it must come at
+ * once.
  */
 export function withShutdowns(spec: TestSpec, plan: Plan): TestSpec {
+  // A plan with `faults` has a fixed schedule, and a built-in algorithm has no shutdown to test.
   if (!plan.has('hasty-shutdowns') || plan.faults || algorithmOf(spec.system)) return spec;
   const random = independentStream(spec.seed, 'shutdowns');
   const ampleMs = Math.min(maxGraceMs, ampleGrace * electionTimeoutOf(spec));
@@ -69,7 +78,10 @@ export function withShutdowns(spec: TestSpec, plan: Plan): TestSpec {
 
 const isDamage = ({ fault }: ScheduleEntry): boolean => fault.kind === 'damage';
 
-/** On one node, in the last third of the test, when its files are full. */
+/**
+ * Returns `count` corruptions of one node's files. They come in the last third of the test, when
+ * the files have data.
+ */
 function lateDamage(spec: TestSpec, count: number, random: Random): Schedule {
   const target = pick(random, nodesOf(spec));
   const stepMs = (spec.time * 1000) / 3 / count;
@@ -83,21 +95,24 @@ function lateDamage(spec: TestSpec, count: number, random: Random): Schedule {
 }
 
 /**
- * Fault sequences seldom have corruption, so some tests whose `nemesis` allows it end
- * with it. A damaged node may never return, so no other may stop after a disk error.
+ * Returns the schedule with its corruption faults. Fault sequences seldom have any, so some tests
+ * whose `nemesis` allows corruption get it at their end. Disk errors are removed from a test with
+ * corruption: a damaged node may never return, so no other node may stop.
  */
 export function withDamagedFiles(spec: TestSpec, plan: Plan): TestSpec['schedule'] {
   const [{ schedule }, { files = [] } = {}] = [spec, plan.space];
   const random = independentStream(spec.seed, 'damaged files');
-  const isStrained = schedule.some((one) => isDiskError(one) || one.fault.kind === 'membership');
-  const fits = spec.nemesis.includes('damage') && spec.nodes > 2 && !isStrained;
+  const hasOtherOutages = schedule.some(
+    (one) => isDiskError(one) || one.fault.kind === 'membership',
+  );
+  const fits = spec.nemesis.includes('damage') && spec.nodes > 2 && !hasOtherOutages;
   const added = fits && plan.has('late-damage') ? lateDamage(spec, files.length || 1, random) : [];
   const all = [...schedule, ...added];
   if (!all.some(isDamage)) return schedule;
-  let turn = random.below(files.length || 1);
+  let fileIndex = random.below(files.length || 1);
   return inTimeOrder(all.filter((entry) => !isDiskError(entry))).map((entry) => {
     if (!isDamage(entry) || files.length === 0) return entry;
-    turn += 1;
-    return { ...entry, fault: { ...entry.fault, files: files[turn % files.length] } };
+    fileIndex += 1;
+    return { ...entry, fault: { ...entry.fault, files: files[fileIndex % files.length] } };
   });
 }

@@ -1,4 +1,9 @@
-/** Combines what a seed generates with what the user has fixed. */
+/**
+ * Builds a test from what a seed has generated and what the user has fixed, and chooses cluster
+ * sizes that the system supports.
+ *
+ * The subject is the system under test, with the parts of its tests that the user has fixed.
+ */
 
 import { intensities, paceOf, shortestMs } from '#nemesis/schedule/slots';
 import { timeoutAcross } from '#packages/core/regions';
@@ -15,7 +20,10 @@ import { adapterOf, algorithmOf, systems } from '../../../systems/index.ts';
 import { defaultsOf, fixedPartsOf, type HuntSubject, type ProbedSubject } from '../subject.ts';
 import { declaredSpace } from './declared.ts';
 
-/** The user's `--time` may be too short for one fault of each kind that the seed has chosen. */
+/**
+ * Drops the fault kinds that do not fit: the user's `--time` may be too short for one fault of each
+ * kind that the seed has chosen.
+ */
 function withFittingKinds(request: TestRequest): TestRequest {
   const { nemesis, schedule, time = Infinity } = request;
   if (nemesis === undefined || schedule !== undefined) return request;
@@ -24,7 +32,10 @@ function withFittingKinds(request: TestRequest): TestRequest {
   return { ...request, nemesis: nemesis.filter((_, i) => fits(i + 1)) };
 }
 
-/** The workload's options that no seed varies. An adapter may declare a limit in its own. */
+/**
+ * Returns the workload's options that no seed varies: the user's, and the adapter's defaults, which
+ * may declare a limit.
+ */
 export const fixedOptions = (
   subject: HuntSubject,
   { workload = '' }: Pick<TestRequest, 'workload'>,
@@ -33,7 +44,10 @@ export const fixedOptions = (
   ...subject.workloadOptions,
 });
 
-/** Fixed parts win. Options of the workload and the simulator merge by name. Throws BadInput. */
+/**
+ * Builds the test of a seed. The parts that the user has fixed override the generated ones; options
+ * of the workload and the simulator are merged by name. Throws BadInput for an invalid test.
+ */
 export function buildTest(
   subject: ProbedSubject,
   seed: number,
@@ -52,7 +66,8 @@ export function buildTest(
   };
   const { independentFaults: _, ...spec } = buildGeneratedSpec(withFittingKinds(request), seed);
   warnOfIgnoredOptions(sim, spec);
-  // The faults and final checks are added later.
+  // Every test of a program writes a key before its faults (`sentinel`), because the faults and
+  // final checks that may need it are added only later.
   const isProgram = algorithmOf(system) === undefined;
   return {
     ...spec,
@@ -63,7 +78,7 @@ export function buildTest(
 }
 
 /**
- * The cluster size: the user's, else the preferred one, else the first common size that the
+ * Returns the cluster size: the user's, else the preferred one, else the first common size that the
  * system's options allow.
  */
 export function fittingNodes(
@@ -81,15 +96,15 @@ export function fittingNodes(
   return [preferred, 5, 3, 4, 7, 6, 1, 2, usual].find(fits) ?? preferred;
 }
 
-/** An even cluster size that the user and the adapter allow. */
+/** Returns an even cluster size above 2 that the user and the adapter allow, if there is one. */
 export function evenSize(subject: HuntSubject): number | undefined {
   const sizes = (declaredSpace(subject)?.nodes ?? [4]).map((one) => fittingNodes(subject, one));
   return sizes.find((count) => count > 2 && count % 2 === 0);
 }
 
 /**
- * Custom workloads and state machines define their own data, which must not be replaced by odd
- * values.
+ * Whether tests may use odd (long, empty or non-ASCII) keys and values. Custom workloads and state
+ * machines define their own data, which must not be replaced.
  */
 export const takesOddValues = ({ system, workloadFile }: HuntSubject): boolean =>
   workloadFile === undefined &&

@@ -1,4 +1,8 @@
-/** Says why a generated test, or every test of a hunt, cannot have a final check. */
+/**
+ * Says why a generated test, or every test of a hunt, cannot have a final check. A final check is
+ * an outage or an operation that follows the workload, such as a failover. A `Miss` has the cause
+ * and a remedy for the hunt's summary.
+ */
 
 import { membership, transfer } from '#nemesis/index';
 import { type Miss, notApplicable } from '#packages/core/observation';
@@ -24,7 +28,7 @@ const lacksFault: Miss = {
   remedy: 'declare or select it, if the system supports it',
 };
 
-function calmObstacle(spec: TestSpec): Miss | undefined {
+function idleObstacle(spec: TestSpec): Miss | undefined {
   const latencyMs = spec.sim?.network.latencyMs.mean ?? 0;
   const isSlow = latencyMs > Math.max(2, electionTimeoutOf(spec) / 60);
   const slowLinks = {
@@ -44,20 +48,26 @@ function outageObstacle(spec: TestSpec): Miss | undefined {
   return spare === 0 ? tooFewNodes : undefined;
 }
 
-/** Its write needs a key of its own. */
+/**
+ * Returns why a test cannot have `survivors`, the check that a bare quorum serves a write after the
+ * faults. That write needs a key of its own.
+ */
 function survivorsObstacle(spec: TestSpec): Miss | undefined {
   const remedy = notApplicable;
   if (algorithmOf(spec.system)) return { cause: 'the algorithm is built in', remedy };
   return usesOneKey(spec) ? { cause: 'the workload has a single key', remedy } : undefined;
 }
 
-/** Why this test cannot have the check in a hunt with these fault kinds; undefined if it can. */
+/**
+ * Returns why this test cannot have the check in a hunt with these fault kinds, or undefined if it
+ * can.
+ */
 export function obstacleTo(
   check: FinalCheck,
   spec: TestSpec,
   kinds: readonly string[],
 ): Miss | undefined {
-  if (check === 'idle') return calmObstacle(spec);
+  if (check === 'idle') return idleObstacle(spec);
   if (check === 'transfers' || check === 'reconfiguration') {
     const { kind } = check === 'transfers' ? transfer : membership;
     if (!kinds.includes(kind) || isExcluded(kind, [spec.system])) return lacksFault;
@@ -67,6 +77,7 @@ export function obstacleTo(
       ? undefined
       : tooFewNodes;
   }
+  // These two checks take nodes away with the fault of another check.
   const outage = check === 'survivors' ? 'failover' : check === 'replication' ? 'pauses' : check;
   return (
     outageObstacle(spec) ??
@@ -75,7 +86,7 @@ export function obstacleTo(
   );
 }
 
-/** These tests have all cluster sizes. */
+/** The number of tests that are sampled, which is enough to include all cluster sizes. */
 const sampledSeeds = 12;
 
 /** Returns the checks that no test of the hunt can have, each with the reason. */

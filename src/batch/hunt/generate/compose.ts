@@ -1,4 +1,8 @@
-/** Turns the entries of sequences into a valid schedule, with only what the system allows. */
+/**
+ * Turns generated faults into a valid schedule, with only what the system allows. A sequence is a
+ * named generator of related faults, and a `FaultSpace` lists the faults and nodes that a test may
+ * use.
+ */
 
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
@@ -9,11 +13,14 @@ import type { Placement } from './sequence.ts';
 import { type SequenceName, sequences } from './sequences.ts';
 import { allowedOf, allows, type FaultSpace } from './space.ts';
 
-/** The entries of one sequence, labelled with its name. */
+/** Generates the entries of one sequence, and labels them with its name. */
 export const place = (name: SequenceName, random: Random, placement: Placement): Schedule =>
   sequences[name].generate(random, placement).map((entry) => ({ ...entry, sequence: name }));
 
-/** Keeps the faults that the space permits. Drops entries after `endMs`, and cuts others short. */
+/**
+ * Returns a valid schedule of the entries whose faults the space permits. Entries that start after
+ * `endMs` are dropped, and the others end by then.
+ */
 export function compose(entries: Schedule, space: FaultSpace, endMs: number): ScheduleEntry[] {
   const { nodes, cutStyle, isLeaderless } = space;
   const allowed = entries
@@ -30,17 +37,24 @@ export function compose(entries: Schedule, space: FaultSpace, endMs: number): Sc
 }
 
 /**
- * In libraries that apply a change once it is committed, the removal of one of two voters can
- * leave the other without a quorum for good, as etcd-io/raft documents.
+ * Keeps a removal or demotion from leaving fewer than two voters. In libraries that apply a change
+ * once it is committed, the removal of one of two voters can leave the other without a quorum for
+ * good, as etcd-io/raft documents.
  */
 const keepingTwoVoters = (entry: ScheduleEntry): ScheduleEntry =>
   isDeparture(entry.fault) ? { ...entry, fault: { ...entry.fault, minMembers: 2 } } : entry;
 
-/** In this order, removing the later entries preserves the indices of the earlier ones. */
+/**
+ * Sorts a schedule by start time, so that removing the later entries preserves the indices of the
+ * earlier ones.
+ */
 export const inTimeOrder = (schedule: Schedule): ScheduleEntry[] =>
   schedule.toSorted((a, b) => a.at - b.at);
 
-/** One kind of crash stands in for another. Any other fault that is not allowed is dropped. */
+/**
+ * Returns the entry if its fault is allowed. A crash that is not allowed becomes another kind of
+ * crash, and any other such fault is dropped.
+ */
 function permitted(entry: ScheduleEntry, space: FaultSpace): Schedule {
   if (allows(space, entry.fault.kind)) return [entry];
   const isCrash = crashKinds.some(({ kind }) => kind === entry.fault.kind);

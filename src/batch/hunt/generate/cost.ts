@@ -1,15 +1,16 @@
 /**
- * The cost of a simulated test of a program, computed from its spec so that it is the same on every
- * machine. The unit is one operation on one node. Requests cost CPU time and idle time hardly does,
- * so a test gets the time that its faults need and the requests that it can afford.
+ * Estimates the cost of a simulated test of a program. The estimate uses only the test's spec, so
+ * that it is the same on every machine. Its unit is one operation on one node. Requests cost CPU
+ * time and idle time hardly does, so a test gets the time that its faults need and the requests
+ * that it can afford.
  */
 
 import type { Schedule } from '#nemesis/schedule/schedule';
 import { meanLength } from '#workloads/value-size';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 
-/** Heartbeats and status requests, per node. */
-const perSecond = 3;
+/** The cost of a node's heartbeats and status requests per second. */
+const idleCostPerSecond = 3;
 
 /** Encoding, replicating and storing this much of a value costs as much as an operation. */
 const bytesPerUnit = 20_000;
@@ -18,7 +19,9 @@ const bytesPerUnit = 20_000;
 export function costOf({ nodes, time, rate, workloadOptions }: TestSpec): number {
   const { valueSize = 0, paddedShare } = workloadOptions;
   const share = paddedShare === undefined ? 1 : Number(paddedShare) * meanLength;
-  return nodes * time * (rate * (1 + (Number(valueSize) * share) / bytesPerUnit) + perSecond);
+  return (
+    nodes * time * (rate * (1 + (Number(valueSize) * share) / bytesPerUnit) + idleCostPerSecond)
+  );
 }
 
 /** The cost of starting a cluster and of the final phase, in the units of `costOf`. */
@@ -29,16 +32,13 @@ export const runCost = (test: TestSpec): number =>
   fixedCost +
   costOf(test.operations ? { ...test, rate: test.operations.length / test.time } : test);
 
-/** A seed's search and test take about as long as this many units in the precise simulator. */
-export const loopTestCost = 150;
-
 /** What a test of scale 1 may cost. */
 const baseCost = 180;
 
 /**
- * Most bugs show in a small test, but some thresholds are crossed only in a large one. So each
- * scale is about as much rarer than the previous one as it is larger, as in the restart strategy of
- * Luby et al. (1993).
+ * The factors by which a test's cost may exceed `baseCost`. `below` is the cumulative probability.
+ * Most bugs show in a small test, but some thresholds are crossed only in a large one. So a scale
+ * that is n times larger is about n times rarer, as in the restart strategy of Luby et al. (1993).
  */
 const scales = [
   { scale: 1, below: 0.7 },
@@ -51,31 +51,27 @@ const scales = [
 /**
  * Returns the factor by which the cost of a seed's test exceeds the base cost. Multiples of an
  * irrational number give any range of seeds its share of each scale. The default seeds begin with
- * small ones.
+ * small scales.
  */
 export function scaleOf(seed: number): number {
   const position = ((seed % 2 ** 32) * Math.SQRT2) % 1;
   return scales.find(({ below }) => position < below)?.scale ?? 1;
 }
 
-/** Fewer would leave the faults nothing to lose, and more could overload a correct server. */
+/**
+ * The range of operations per second. Fewer would leave the faults nothing to lose, and more could
+ * overload a correct server.
+ */
 const rates = { min: 3, max: 200 } as const;
 
-/** The operations per second at which a test has the cost of this scale. */
+/** Returns the operations per second at which a test has the cost of this scale. */
 export function affordableRate(scale: number, nodes: number, seconds: number): number {
-  // Clients cost the same however few nodes there are.
-  const rate = (baseCost * scale) / Math.max(2, nodes) / seconds - perSecond;
+  // A single node counts as two, because clients cost the same however few nodes there are.
+  const rate = (baseCost * scale) / Math.max(2, nodes) / seconds - idleCostPerSecond;
   return Math.round(Math.min(rates.max, Math.max(rates.min, rate)));
 }
 
-/** Lowers the rate of a test until its `runCost` is at most this, or the rate is the lowest. */
-export function withinCost(test: TestSpec, costMax: number): TestSpec {
-  const idleCost = runCost({ ...test, rate: 0 });
-  const rate = (test.rate * (costMax - idleCost)) / (runCost(test) - idleCost);
-  return { ...test, rate: Math.min(test.rate, Math.max(rates.min, Math.floor(rate))) };
-}
-
-/** The longest time for which all clients are cut off, and so send hardly any requests. */
+/** Returns the longest time for which all clients are cut off, and so send hardly any requests. */
 export function unservedSeconds(schedule: Schedule): number {
   const cuts = schedule.filter(
     ({ fault, target }) => fault.kind === 'client-cut' && target === 'all',

@@ -1,6 +1,7 @@
 /**
- * Simulated tests with client programs on the JVM. A client has a process for each node that it
- * uses, and a new one after each timeout, so their starts would be most of a test's CPU time.
+ * Limits the number and the restarts of client programs on the JVM, in simulated tests. A client
+ * has a process for each node that it uses, and a new one after each timeout, so their starts would
+ * otherwise take most of a test's CPU time.
  */
 
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -11,12 +12,12 @@ import type { Plan } from './plan.ts';
 
 const restartsPerTest = 12;
 const maxRestartMs = 10_000;
-/** Races need concurrent requests, also on a single node. */
+/** The least number of clients. Races need concurrent requests, even on a single node. */
 const minClients = 3;
 
 /**
- * Whether a JVM ran. `host` is what a trial run read, which also reveals a JVM behind a start
- * script.
+ * Whether a JVM ran. `host` lists the files that a trial run read, which also reveals a JVM behind
+ * a start script.
  */
 export const hasJvm = (host: HostInputs | undefined): boolean =>
   Object.keys(host?.files ?? {}).some((file) => file.endsWith('/libjvm.so'));
@@ -25,7 +26,10 @@ export const hasJvm = (host: HostInputs | undefined): boolean =>
 export const startsJvms = ({ system }: HuntSubject, host: HostInputs | undefined): boolean =>
   adapterOf(system)?.clientProgram !== undefined && hasJvm(host);
 
-/** Gives a system with costly clients about one per node, and few restarts of them. */
+/**
+ * Generates the test of a seed's plan with `generate`. If the system's clients are costly, it gets
+ * about one per node, and they restart seldom.
+ */
 export function withAffordableClients(plan: Plan, generate: (plan: Plan) => TestSpec): TestSpec {
   const [{ subject }, usual] = [plan, generate(plan)];
   if (subject.hasCostlyClients !== true) return usual;

@@ -1,4 +1,10 @@
-/** What a hunt may do to a system, according to its adapter and this machine. */
+/**
+ * Determines what a hunt may do to a system, according to its adapter and this machine: the fault
+ * kinds, the cluster sizes and the options that may vary.
+ *
+ * The subject is the system under test with the user's options, a `HuntSpace` is the field `hunt`
+ * of its adapter, and a world is where tests run: in simulation or on real clusters.
+ */
 
 import { changesClocks, faults, isOffered, shippedKinds } from '#nemesis/index';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
@@ -9,6 +15,7 @@ import {
   lackHere,
   needsPeers,
   possibleKinds,
+  whyExcluded,
 } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
@@ -18,15 +25,15 @@ import type { HuntSubject } from '../subject.ts';
 type World = TestSpec['world'];
 
 /**
- * Returns what a system declares that hunts may vary. Undefined unless Dissent starts the nodes
- * from an adapter, or they are durable Maelstrom nodes.
+ * Returns what a system declares that hunts may vary. Returns undefined unless Dissent starts the
+ * nodes from an adapter, or they are durable Maelstrom nodes.
  */
 export function declaredSpace({ system, systemOptions = {} }: HuntSubject): HuntSpace | undefined {
   const adapter = adapterOf(system);
   if (adapter === undefined) return systems.get(system)?.configured?.(systemOptions).huntSpace;
   const kind = known(systems, 'system', system);
   const options = kind.options.safeParse(systemOptions);
-  // Building the test reports invalid options.
+  // Invalid options are not reported here, but when the test is built.
   if (!options.success || kind.running?.(options.data) !== undefined) return undefined;
   return huntSpaceOf(adapter, options.data as Options);
 }
@@ -42,8 +49,9 @@ export const isSingleNode = (subject: HuntSubject): boolean =>
   declaredSpace(subject)?.nodes?.every((count) => count === 1) === true;
 
 /**
- * Why a default hunt does not use this kind; undefined if it does. A consensus system must survive
- * every fault within its failure model, so only the faults outside it need a declaration.
+ * Returns why a default hunt does not use this fault kind, or undefined if it does. A consensus
+ * system must survive every fault within its failure model, so only the faults outside it need a
+ * declaration.
  */
 function whyOmitted(kind: string, subject: HuntSubject, world: World): string | undefined {
   const system = known(systems, 'system', subject.system);
@@ -54,7 +62,8 @@ function whyOmitted(kind: string, subject: HuntSubject, world: World): string | 
     possibleKinds(system, subject.systemOptions).includes(kind) &&
     isOffered(fault, system.offers ?? []);
   if (!isSupported) return 'the adapter does not support it';
-  if (isExcluded(kind, [subject.system], subject.systemOptions)) return 'the adapter excludes it';
+  const excluded = whyExcluded(kind, system, subject.systemOptions);
+  if (excluded !== undefined) return excluded;
   if (
     (needsPeers(kind) || kind === 'membership') &&
     (subject.nodes ?? Math.max(...(space.nodes ?? [3]))) === 1
@@ -68,7 +77,7 @@ function whyOmitted(kind: string, subject: HuntSubject, world: World): string | 
   return worldKindOf({ world }).hasHosts ? lackHere(kind, subject.system)?.reason : undefined;
 }
 
-/** The fault kinds of a hunt that names none. Throws BadInput for an unknown system. */
+/** Returns the fault kinds of a hunt that names none. Throws BadInput for an unknown system. */
 export function toleratedKinds(subject: HuntSubject, world: World = 'real'): readonly string[] {
   const { system, systemOptions = {} } = subject;
   const kind = known(systems, 'system', system);
@@ -78,7 +87,8 @@ export function toleratedKinds(subject: HuntSubject, world: World = 'real'): rea
     return running.faults.filter((one) => !isExcluded(one, [system], systemOptions));
   const kinds = shippedKinds.filter((one) => whyOmitted(one, subject, world) === undefined);
   if (kind.algorithm === undefined) return kinds;
-  // The operations of a built-in algorithm depend on its options, and its leases on its clocks.
+  // A built-in algorithm gets no administrative operations, which depend on its options. With
+  // leases it also gets no clock faults.
   const isLeased = systemOptions['reads'] === 'lease';
   return kinds.filter((one) => !faults.get(one)?.onRequest && !(isLeased && changesClocks(one)));
 }
@@ -90,19 +100,19 @@ export const kindsOf = (subject: HuntSubject, world: World): readonly string[] =
 const defaultNodes = [3, 3, 3, 5, 5];
 
 /**
- * The sizes that a hunt draws from: the user's, or else the declared ones. A named fault that needs
- * peers excludes a single node.
+ * Returns the cluster sizes that a hunt draws from: the user's, or else the declared ones. A single
+ * node is excluded if the user has named a fault that needs peers.
  */
 export function clusterSizes(subject: HuntSubject, { nodes = defaultNodes }: HuntSpace = {}) {
   if (subject.nodes !== undefined) return [subject.nodes];
-  const isAboutLinks = subject.nemesis?.some(needsPeers) === true;
-  const sizes = nodes.filter((count) => count > 1 || !isAboutLinks);
+  const needsSeveralNodes = subject.nemesis?.some(needsPeers) === true;
+  const sizes = nodes.filter((count) => count > 1 || !needsSeveralNodes);
   return sizes.length > 0 ? sizes : defaultNodes;
 }
 
 /**
- * The other shipped kinds, each with the reason. Undefined for a hunt that names its kinds, or has
- * no adapter.
+ * Returns the shipped fault kinds that a default hunt does not use, each with the reason. Returns
+ * undefined for a hunt that names its kinds, or has no adapter.
  */
 export function omittedKinds(
   subject: HuntSubject,

@@ -1,6 +1,10 @@
 /**
  * Sequences for bugs in elections and in the first steps of a new leader. Their faults follow the
  * protocol events that the system shows, and otherwise come at the times when those are likely.
+ *
+ * A sequence generates related entries of a fault schedule. Its `anchor` is the time or event at
+ * which it starts, and the node that it aims at. `t` is the election timeout in ms, `hopMs` the
+ * latency between nodes, and `spare` the number of nodes that the cluster can lose.
  */
 
 import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -26,17 +30,20 @@ export const seesElections = (space: FaultSpace): boolean =>
 /** A fault that waits for an election ends after this many timeouts if none comes. */
 const longestWait = 7;
 
-/** A node may sync its disk before it sends. */
+/** The time in ms that is allowed for a node to sync its disk before it sends. */
 const syncMs = 20;
 
-/** Enough to find out which nodes are followers. */
+/** The time in ms that is allowed for status requests to find out which nodes are followers. */
 const statusMs = 4;
 
 /** The usual time from the loss of a leader to the next election. */
 const electionMs = ({ t, hopMs = 0 }: FaultSpace): number => 1.75 * t + 4 * hopMs;
 
-/** A new leader is left alone not at all, for its first messages, or until it has served. */
-function tenureMs(random: Random, { t, hopMs = 1 }: FaultSpace): number {
+/**
+ * Draws how long a new leader is left alone: not at all, for its first messages, or until it has
+ * served requests.
+ */
+function leadershipMs(random: Random, { t, hopMs = 1 }: FaultSpace): number {
   return weighted(random, [
     [0, 3],
     [between(random, hopMs, 6 * hopMs), 5],
@@ -44,10 +51,16 @@ function tenureMs(random: Random, { t, hopMs = 1 }: FaultSpace): number {
   ] as const);
 }
 
-/** `hold` delivers the messages of an old term late, and `drop` loses them. */
+/**
+ * Draws the style of a partition. `hold` delivers the messages of an old term late, and `drop`
+ * loses them.
+ */
 const styleOf = (random: Random) => pick(random, ['drop', 'hold', 'hold']);
 
-/** Ends a leadership. With `halves`, the leader goes on replicating to a minority. */
+/**
+ * Draws a fault that ends a leadership. With the shape `halves`, the leader keeps replicating to a
+ * minority.
+ */
 function deposition(random: Random, space: FaultSpace, style = styleOf(random)): FaultSpec {
   const cut = { ...isolate, style };
   const others = [crash(random), { kind: 'pause' }, { ...cut, direction: 'out' }];
@@ -55,11 +68,17 @@ function deposition(random: Random, space: FaultSpace, style = styleOf(random)):
   return space.nodes.length > 3 && random.below(4) > 0 ? { ...cut, shape: 'halves' } : cut;
 }
 
-/** The node is back before any timer of its peers expires, with only what it had persisted. */
+/**
+ * Returns a crash so brief that the node is back before any timer of its peers expires, with only
+ * what it had persisted.
+ */
 const restart = (random: Random, space: FaultSpace, where: Anchor): ScheduleEntry[] =>
   canCrash(space) ? [{ ...where, for: 1, fault: crash(random) }] : [];
 
-/** The `count`th election after the start of a sequence, and its winner. */
+/**
+ * Returns an anchor at the winner of the `count`th election after the start of a sequence, `delay`
+ * ms after that election. Its time is estimated if the system shows no elections.
+ */
 function election(random: Random, placement: Placement, count: number, delay: number): Anchor {
   const { at } = placement.anchor;
   if (seesElections(placement))
@@ -68,26 +87,28 @@ function election(random: Random, placement: Placement, count: number, delay: nu
   return { at: at + between(random, aroundMs, aroundMs + placement.t), target: 'leader' };
 }
 
-/** A fault that lasts until this long after the next election. */
+/** Returns the duration of a fault that lasts until `delay` ms after the next election. */
 const untilElection = (space: FaultSpace, delay: number): Pick<ScheduleEntry, 'for' | 'until'> =>
   seesElections(space)
     ? { for: longestWait * space.t + delay, until: { ...elected, delay } }
     : { for: Math.ceil(electionMs(space) + space.t / 2 + delay) };
 
 const untilSuccessor = (random: Random, space: FaultSpace) =>
-  untilElection(space, tenureMs(random, space));
+  untilElection(space, leadershipMs(random, space));
 
-/** When a sequence will probably have ended. Most faults end at an election, before their limit. */
+/**
+ * Estimates when a sequence ends. Most of its faults end at an election, before their time limit.
+ */
 export function expectedEndOf(entries: Schedule, space: FaultSpace): number {
-  const chained = entries.filter(({ until }) => until !== undefined);
-  const chainMs = chained.reduce(
+  const endingAtEvents = entries.filter(({ until }) => until !== undefined);
+  const endingAtEventsMs = endingAtEvents.reduce(
     (sum, { until }) => sum + (until?.count ?? 1) * electionMs(space) + (until?.delay ?? 0),
     0,
   );
-  const timed = entries
+  const fixedEndsMs = entries
     .filter(({ until }) => until === undefined)
     .map(({ at, on, ...one }) => at + one.for + (on ? space.t : 0));
-  return Math.ceil(Math.max((chained[0]?.at ?? 0) + chainMs, ...timed));
+  return Math.ceil(Math.max((endingAtEvents[0]?.at ?? 0) + endingAtEventsMs, ...fixedEndsMs));
 }
 
 export const electionSequences = {
@@ -103,20 +124,22 @@ export const electionSequences = {
       const length = isAlone
         ? Math.max(2, Math.ceil((endMs - anchor.at) / electionMs(placement)))
         : between(random, 2, 3);
-      const tenures = Array.from({ length }, () => tenureMs(random, placement));
+      const leadershipsMs = Array.from({ length }, () => leadershipMs(random, placement));
       // In half of the sequences the first leader is still isolated while its successor serves.
-      if (random.below(2) === 0) tenures[0] = between(random, placement.t, 3 * placement.t);
+      if (random.below(2) === 0) leadershipsMs[0] = between(random, placement.t, 3 * placement.t);
       const style = styleOf(random);
       const hasRestart = random.below(3) === 0;
       const restartMs = hasRestart ? statusMs : 0;
-      const entries = tenures.map((tenure, i) => ({
-        ...(i === 0 ? anchor : election(random, placement, i, (tenures[i - 1] ?? 0) + restartMs)),
-        ...untilElection(placement, tenure + restartMs),
+      const entries = leadershipsMs.map((ledMs, i) => ({
+        ...(i === 0
+          ? anchor
+          : election(random, placement, i, (leadershipsMs[i - 1] ?? 0) + restartMs)),
+        ...untilElection(placement, ledMs + restartMs),
         fault: deposition(random, placement, style),
       }));
       if (!hasRestart) return entries;
-      const count = between(random, 1, tenures.length - 1);
-      const handover = election(random, placement, count, tenures[count - 1] ?? 0);
+      const count = between(random, 1, leadershipsMs.length - 1);
+      const handover = election(random, placement, count, leadershipsMs[count - 1] ?? 0);
       return [
         ...entries,
         ...restart(random, placement, { ...handover, target: 'followers', except: 'faulty' }),
@@ -133,15 +156,21 @@ export const electionSequences = {
       const { anchor, t, nodes, hopMs = 1 } = placement;
       const cut = { ...isolate, shape: nodes.length > 3 ? 'halves' : 'isolate' };
       const commit = triggerOf(placement, 'apply', 'chosen', 'commit');
-      // In some systems a follower applies an entry before the leader does.
-      const third = commit
+      // The target is the leader and not the trigger's node, because in some systems a follower
+      // applies an entry first.
+      const thirdLeader = commit
         ? { at: anchor.at + t, on: commit, target: 'leader' }
         : election(random, placement, 2, between(random, 2 * hopMs, 7 * hopMs));
-      const { count: _, ...ends } = third.on ?? {};
+      const { count: _, ...anyOccurrence } = thirdLeader.on ?? {};
       return [
         { ...anchor, ...untilElection(placement, 0), fault: cut },
-        { ...election(random, placement, 1, 0), for: longestWait * t, until: ends, fault: isolate },
-        { ...third, ...untilElection(placement, t), fault: isolate },
+        {
+          ...election(random, placement, 1, 0),
+          for: longestWait * t,
+          until: anyOccurrence,
+          fault: isolate,
+        },
+        { ...thirdLeader, ...untilElection(placement, t), fault: isolate },
       ];
     },
   ),
@@ -154,12 +183,12 @@ export const electionSequences = {
     (random, placement) => {
       const { anchor, t, nodes, isLeaderless } = placement;
       const voter = pick(random, nodes);
-      const won = election(random, placement, 1, 0);
+      const winner = election(random, placement, 1, 0);
       return [
         { ...anchor, for: 4 * t, fault: { ...isolate, shape: 'bridge' }, target: voter },
         ...restart(random, placement, isLeaderless ? { ...anchor, target: 'all' } : anchor),
-        { ...won, ...untilSuccessor(random, placement), fault: isolate, except: voter },
-        ...restart(random, placement, { ...won, target: voter }),
+        { ...winner, ...untilSuccessor(random, placement), fault: isolate, except: voter },
+        ...restart(random, placement, { ...winner, target: voter }),
       ];
     },
   ),
@@ -171,12 +200,12 @@ export const electionSequences = {
     { bug: 'promise-not-persisted', needs: [canCrash, seesElections] },
     (random, placement) => {
       const { anchor, t } = placement;
-      const won = election(random, placement, 1, 0);
+      const winner = election(random, placement, 1, 0);
       const voters = { target: 'followers', except: 'faulty' };
       return [
         { ...anchor, ...untilElection(placement, statusMs), fault: { kind: 'kill' } },
-        { ...won, ...voters, for: between(random, t / 4, 0.7 * t), fault: crash(random) },
-        { ...afterwards(won, statusMs), ...untilSuccessor(random, placement), fault: isolate },
+        { ...winner, ...voters, for: between(random, t / 4, 0.7 * t), fault: crash(random) },
+        { ...afterwards(winner, statusMs), ...untilSuccessor(random, placement), fault: isolate },
       ];
     },
   ),
@@ -186,20 +215,23 @@ export const electionSequences = {
    */
   'shifting-quorums': sequence({ bug: 'vote-for-longer-log', weight: 2 }, (random, placement) => {
     const { nodes, spare, t } = placement;
-    const outside = Math.max(1, spare);
+    const absentCount = Math.max(1, spare);
     const hasRestarts = random.below(3) === 0;
     const entries: ScheduleEntry[] = [];
     let order = shuffle(random, nodes);
     let { at } = placement.anchor;
     for (let rounds = between(random, 3, 4); rounds > 0; rounds -= 1) {
-      const [absent, quorum] = [order.slice(0, outside), shuffle(random, order.slice(outside))];
+      const [absent, quorum] = [
+        order.slice(0, absentCount),
+        shuffle(random, order.slice(absentCount)),
+      ];
       const durationMs = between(random, t, electionMs(placement) + 1.5 * t);
       const fault = { ...isolate, style: styleOf(random) };
       entries.push({ at, for: durationMs, fault, target: absent.toSorted().join() });
       at += durationMs;
       if (hasRestarts && rounds > 1)
         entries.push(...restart(random, placement, { at, target: quorum.at(-1) ?? 'one' }));
-      const staying = random.below(outside);
+      const staying = random.below(absentCount);
       order = [...absent.slice(0, staying), ...quorum, ...absent.slice(staying)];
     }
     return entries;
@@ -211,9 +243,9 @@ export const electionSequences = {
   'late-votes': sequence({ bug: 'stale-vote-counted' }, (random, placement) => {
     const { anchor, t, nodes, hopMs = 1 } = placement;
     const heldMs = between(random, 3 * t, 5 * t);
-    const held = (start: Anchor, sendsMs: number): ScheduleEntry[] => [
-      { ...start, for: sendsMs + heldMs, fault: { ...hold, direction: 'in' } },
-      { ...afterwards(start, sendsMs), for: heldMs, fault: { ...hold, direction: 'out' } },
+    const held = (start: Anchor, sendWindowMs: number): ScheduleEntry[] => [
+      { ...start, for: sendWindowMs + heldMs, fault: { ...hold, direction: 'in' } },
+      { ...afterwards(start, sendWindowMs), for: heldMs, fault: { ...hold, direction: 'out' } },
     ];
     const on = campaignOf(placement);
     if (on === undefined || random.below(2) === 0) {
@@ -222,13 +254,16 @@ export const electionSequences = {
       const quiet = { ...anchor, for: 2.5 * t, fault: noClients, target: 'all' };
       return [quiet, ...held(start, 2 * t + 2 * hopMs)];
     }
-    // It may have to connect first, or to win a pre-vote.
+    // Before its requests go out, a candidate may have to connect, or to win a pre-vote.
     const delay = pick(random, [0, between(random, 2 * hopMs, 7 * hopMs)]);
-    const sendsMs = 2 * hopMs + syncMs;
+    const sendWindowMs = 2 * hopMs + syncMs;
     return [
       // The old leader returns to nodes that have just voted against it.
-      { ...anchor, for: 3 * t, until: { ...on, delay: delay + sendsMs }, fault: hold },
-      ...held({ at: anchor.at + 0.6 * t, on: { ...on, delay }, target: triggerTarget }, sendsMs),
+      { ...anchor, for: 3 * t, until: { ...on, delay: delay + sendWindowMs }, fault: hold },
+      ...held(
+        { at: anchor.at + 0.6 * t, on: { ...on, delay }, target: triggerTarget },
+        sendWindowMs,
+      ),
     ];
   }),
   /**

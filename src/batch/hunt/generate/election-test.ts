@@ -1,7 +1,11 @@
 /**
- * Election tests: few requests, slow links, and one election sequence after another. Bugs in a
- * consensus protocol need several leaders whose terms are cut short, and hardly any data. Operation
- * tests have the same layout, and mostly operation sequences.
+ * Generates election tests, which have few requests, slow links, and one election sequence after
+ * another. Bugs in a consensus protocol need several leaders whose terms are cut short, and hardly
+ * any data. Operation tests have the same layout, and mostly operation sequences.
+ *
+ * A sequence is a named generator of related faults, such as "depose each new leader", and an
+ * operation is a leadership transfer or a membership change. A `FaultSpace` lists what a schedule
+ * may use; its `t` is the election timeout in ms.
  */
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -9,6 +13,7 @@ import { independentStream, pick, type Random } from '#packages/core/random/rand
 import { weighted } from '#packages/core/random/weighted';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
+import { adapterOf, hasOwnIo } from '../../../systems/index.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { fixedOptions } from './build.ts';
 import { compose, inTimeOrder } from './compose.ts';
@@ -19,6 +24,7 @@ import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
 import { overlappingFaults } from './overlapping-faults.ts';
 import type { Plan } from './plan.ts';
+import { reactions } from './reactions.ts';
 import { between } from './sampling.ts';
 import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import {
@@ -30,62 +36,87 @@ import {
   faultSpaceOf,
 } from './space.ts';
 
-// All durations and rates are in election timeouts.
+// Durations and rates in this file are in election timeouts, unless their name has a unit.
 
 /**
- * The mean latency of a link. A slow one leaves time for a fault or a request between two steps of
- * the protocol, but some systems give up on a peer after a fraction of the timeout.
+ * The mean latencies of links to choose from. A slow link leaves time for a fault or a request
+ * between two steps of the protocol, but some systems give up on a peer after a fraction of the
+ * timeout.
  */
 const latencies = [1 / 60, 1 / 25, 1 / 12, 1 / 6];
 /**
- * Requests cost more than elections. With few of them logs are also often equal, so that any node
- * can win.
+ * The request rates to choose from. They are low, because requests cost more than elections. With
+ * few requests, logs are also often equal, so that any node can win.
  */
 const rates = [1, 1, 2, 2, 5];
-/** With fewer, a test might have no successful write. */
+/** The least number of operations. With fewer, a test might have no successful write. */
 const minOperations = 30;
 /**
- * Sequences start until then, if the test has no fixed duration. A long test amortizes the start of
- * its cluster, but its later faults repair what earlier ones have left stuck. A database with
- * maintenance operations needs the time for its storage, and an operation test for its final
- * checks.
+ * The times until which sequences start, if the test has no fixed duration. A long test amortizes
+ * the start of its cluster, but its later faults may free a node that earlier ones left stuck.
+ * Operation tests are `short` to leave time for their final checks, and so are the tests of a
+ * database with maintenance operations, to leave the hunt time for testing its storage. Each
+ * `episode` of a search is shorter still, because only its last faults can leave a node stuck.
  */
-const durations = { usual: [16, 40, 52], short: [14, 28, 36] };
+const durations = { usual: [16, 40, 52], short: [14, 28, 36], episode: [6, 10, 16] };
+/** The range of the pause between two sequences. */
 const pauses = { min: 0.25, max: 1.5 };
-/** In a shorter test, the timeout is scaled down. */
+/**
+ * A test spans at least this many election timeouts. In a shorter one, the time scale of the faults
+ * is reduced.
+ */
 const minDuration = 6;
 const requestTimeout = 1.5;
-/** Long enough for the response of a leader that was deposed and has rejoined. */
-const patientTimeout = 10;
+/**
+ * The longer request timeout that some clients get. It is long enough to receive the response of a
+ * leader that was deposed and has rejoined.
+ */
+const longRequestTimeout = 10;
 const retryPauses = [0.5, 1.5, 1.5];
+/**
+ * The longest pause between two polls for a first leader or an operation, and its least value. At
+ * their usual pace, polls would outnumber the requests of the workload.
+ */
+const maxPoll = 0.5;
+const minPollMs = 100;
 
-/** One key shows a stale read. With many, a wrong value survives until its node leads. */
+/**
+ * The numbers of keys to choose from. One key shows a stale read. With many, a wrong value survives
+ * until its node leads.
+ */
 const activeKeys = [1, 2, 4, 12];
 
-/** Delayed threads reveal races, but blur the timing of triggered faults. */
+/**
+ * One test in this many delays threads. That reveals races, but blurs the timing of triggered
+ * faults.
+ */
 const threadDelaysOneIn = 3;
 
-/** Of the operation tests. */
+/** One operation test in this many abandons a membership change. */
 const abandonedOneIn = 4;
 
 const minRequestTimeoutMs = 300;
-const maxRate = 50;
-/** Polls and periodic tasks cost by the second, so a long timeout gets fewer sequences. */
+const maxRatePerSecond = 50;
+/**
+ * The longest duration. Polls and periodic tasks cost by the second, so a system with a long
+ * timeout gets fewer sequences.
+ */
 const maxDurationMs = 26_000;
 
 /** The sequences of an operation test, by weight. */
-const sources = [
+const operationTestSequences = [
   ['operation', 9],
   ['interrupted-operation', 2],
   ['election', 1],
 ] as const;
 
 /**
- * A sequence that fills the test alone, and its durations; undefined for several sequences. The end
- * of `successive-leaders` can only be estimated, so a next one would come late or disturb it.
- * Random faults are short, because only the last can leave a node stuck.
+ * Chooses a sequence that fills the test alone, with its possible durations, or undefined for a
+ * test of several sequences. The end of `successive-leaders` can only be estimated, so a next
+ * sequence would come late or disturb it. Tests of random faults are short, because only the last
+ * faults can leave a node stuck.
  */
-const chooseAlone = (random: Random, space: FaultSpace, hasOperations: boolean) =>
+const chooseSoleSequence = (random: Random, space: FaultSpace, hasOperations: boolean) =>
   weighted<readonly [SequenceName, readonly number[]] | undefined>(random, [
     [undefined, 4],
     [['successive-leaders', [32]], !hasOperations && seesElections(space) ? 3 : 0],
@@ -98,22 +129,29 @@ function scheduleOf(
   given: FaultSpace,
   fixedMs: number | undefined,
   hasOperations: boolean,
+  isEpisode = false,
 ) {
   const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
-  // A restart would clear what an interrupted operation has left in memory.
+  // Half of the operation tests have no crashes, because a restart would clear what an interrupted
+  // operation has left in memory.
   const hasCrashes = !hasOperations || random.below(2) === 0;
   const faults = given.faults.filter(
     ({ kind }) => hasCrashes || !crashKinds.some((crash) => crash.kind === kind),
   );
   const space = { ...given, hopMs, faults };
   const isShort = allows(given, 'maintenance') || hasOperations;
-  const [alone, own] = chooseAlone(random, space, hasOperations) ?? [];
-  const duration = pick(random, own ?? (isShort ? durations.short : durations.usual));
+  const [soleSequence, soleDurations] = chooseSoleSequence(random, space, hasOperations) ?? [];
+  const duration = pick(
+    random,
+    isEpisode
+      ? durations.episode
+      : (soleDurations ?? (isShort ? durations.short : durations.usual)),
+  );
   const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
   const window = [between(random, space.t, 2 * space.t), untilMs] as const;
-  // Shrinking tells consecutive sequences apart by their names.
+  // No sequence follows itself, because shrinking tells consecutive sequences apart by their names.
   const next = (previous?: string) => {
-    const source = hasOperations ? weighted(random, sources) : 'election';
+    const source = hasOperations ? weighted(random, operationTestSequences) : 'election';
     const isOther = (name: SequenceName): boolean => name !== previous && fits(name, space);
     // Without membership changes, the family has only one sequence.
     if (source === 'operation' && !familyOf(source).some(isOther)) return 'interrupted-operation';
@@ -122,9 +160,9 @@ function scheduleOf(
   };
   const placed = oneAfterAnother(
     random,
-    { ...space, isAlone: alone !== undefined },
+    { ...space, isAlone: soleSequence !== undefined },
     window,
-    alone ? () => alone : next,
+    soleSequence ? () => soleSequence : next,
     pauses,
   );
   const overlapping = placed
@@ -136,18 +174,26 @@ function scheduleOf(
   const abandons = hasOperations && random.below(abandonedOneIn) === 0;
   const drawn = placed.flatMap(({ entries }) => entries);
   const entries = abandons ? withAbandonedChange(random, drawn, space) : drawn;
-  const all = [slow, ...entries.map(awaitingAgreement), ...overlapping];
+  const all = [
+    slow,
+    ...entries.map(awaitingAgreement),
+    ...overlapping,
+    ...(isEpisode ? reactions(random, space, endMs) : []),
+  ];
   const schedule = inTimeOrder(compose(all, space, endMs));
   return { schedule, time: endMs / 1000 };
 }
 
-/** Every node needs clients that are not blocked, since any may become an isolated leader. */
+/**
+ * Returns the number of clients for each node. Every node needs clients that are not blocked, since
+ * any may become an isolated leader.
+ */
 export const clientsPerNode = (subject: HuntSubject): number => (hasLightClients(subject) ? 4 : 2);
 
 function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random) {
-  const isFixed =
+  const hasFixedTimeout =
     (subject.opTimeoutMs ?? subject.regions ?? defaultsOf(subject)?.opTimeoutMs) !== undefined;
-  const opTimeoutMs = isFixed
+  const opTimeoutMs = hasFixedTimeout
     ? spec.opTimeoutMs
     : Math.max(minRequestTimeoutMs, Math.ceil(requestTimeout * t));
   const rate = Math.max((1000 * pick(random, rates)) / t, minOperations / spec.time);
@@ -162,15 +208,19 @@ function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random)
       },
     }),
     clients: subject.clients ?? spec.nodes * clientsPerNode(subject),
-    rate: subject.rate ?? Math.min(maxRate, Math.ceil(rate)),
+    rate: subject.rate ?? Math.min(maxRatePerSecond, Math.ceil(rate)),
+    aimsRequests: true,
     opTimeoutMs,
-    ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: patientTimeout * t }),
+    ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: longRequestTimeout * t }),
   };
 }
 
-/** Keeps the options that the user has set. */
+/**
+ * Draws the clients' retry pause, lets a server's polls back off, and turns off thread delays in
+ * most tests. Options that the user has set are kept.
+ */
 function simulationOf(
-  sim: SimOptions,
+  { sim, startSeed }: TestSpec & { readonly sim: SimOptions },
   subject: HuntSubject,
   t: number,
   random: Random,
@@ -178,14 +228,21 @@ function simulationOf(
   const { clients, goroutines } = Object(subject.sim) as Partial<SimOptions>;
   const retryPauseMs = pick(random, retryPauses) * t;
   const hasDelays = goroutines !== undefined || random.below(threadDelaysOneIn) === 0;
+  // A shared start must be the same in all tests, and that includes its polls.
+  const backsOff =
+    adapterOf(subject.system) !== undefined && hasOwnIo(subject.system) && startSeed === undefined;
   return {
+    ...(backsOff && { maxPollMs: Math.max(minPollMs, maxPoll * t) }),
     ...sim,
     ...(clients?.retryPauseMs === undefined && { clients: { ...sim.clients, retryPauseMs } }),
     ...(sim.goroutines && !hasDelays && { goroutines: { ...sim.goroutines, stalls: 0 } }),
   };
 }
 
-/** The fault space of an election test, whose time scale is shortened to fit into `seconds`. */
+/**
+ * Returns the fault space of an election test, with a time scale that is shortened to fit into
+ * `seconds`.
+ */
 export function electionSpace(
   spec: TestSpec,
   subject: HuntSubject,
@@ -199,7 +256,8 @@ export function electionSpace(
 }
 
 /**
- * Gives a test the load and the faults of an election test, of these `seconds` if they are fixed.
+ * Gives a test the load and the faults of an election test. `seconds` is its duration, if that is
+ * fixed.
  */
 export function withElections(spec: TestSpec, plan: Plan, seconds: number | undefined): TestSpec {
   const { subject, kinds, name } = plan;
@@ -207,11 +265,14 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
   const space = electionSpace(spec, subject, kinds, seconds);
   const fixedMs = seconds && Math.floor(seconds * 1000);
   const hasOperations = name === 'operations' && spec.nodes > 2;
-  const planned = { ...spec, ...scheduleOf(random, space, fixedMs, hasOperations) };
+  const planned = {
+    ...spec,
+    ...scheduleOf(random, space, fixedMs, hasOperations, plan.test.isEpisode),
+  };
   return {
     ...planned,
     ...loadOf(planned, subject, space.t, random),
-    ...(spec.sim && { sim: simulationOf(spec.sim, subject, space.t, random) }),
+    ...(spec.sim && { sim: simulationOf({ ...spec, sim: spec.sim }, subject, space.t, random) }),
     oddValues: subject.oddValues === true,
     focus: name,
     nemesis: [],

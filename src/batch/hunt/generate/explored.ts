@@ -1,4 +1,9 @@
-/** Decides whether a hunt of stepped nodes can use the step loop, and the explorer in it. */
+/**
+ * Decides which scheduler runs a hunt of stepped nodes. The step loop exchanges inputs with the
+ * nodes at fixed intervals, and the explorer searches many episodes: short executions in which an
+ * adversary chooses each action. Both are faster than the precise simulator, which models latency
+ * and disk errors, but support fewer options.
+ */
 
 import { implies } from '#checkers/consistency';
 import { declaredBy } from '../../../run/spec/guarantee.ts';
@@ -32,18 +37,24 @@ const exploredKinds = [
 
 export const isExploredKind = (kind: string): boolean => exploredKinds.includes(kind);
 
-/** Custom parts may use timers and random numbers, which only the simulated runtime replaces. */
+/**
+ * Whether the step loop supports the hunt's options. It supports no custom workloads or faults,
+ * which may use timers and random numbers that only the simulated runtime replaces.
+ */
 export function fitsLoop(subject: HuntSubject): boolean {
   const { nemesis = [], workloadFile, faultFiles = [], regions, closedLoop } = subject;
   const isPlain = !workloadFile && faultFiles.length === 0 && !regions && !closedLoop;
   return isPlain && nemesis.every(isExploredKind);
 }
 
-/** These set the timing of messages and writes, which is the adversary's to choose. */
-const timingOptions = ['network', 'disk', 'stepMs', 'bootClocks'];
+/**
+ * The simulator options that set the timing of messages and writes. They rule out episodes, whose
+ * timing the adversary chooses.
+ */
+const timingOptions = ['network', 'disk', 'stepMs'];
 
-/** The options of a workload that an episode's clients follow. */
-const followedOptions = [
+/** The options of a workload that an episode's clients implement. */
+const supportedOptions = [
   'activeKeys',
   'operationsPerKey',
   'proposalsPerKey',
@@ -57,20 +68,21 @@ const followedOptions = [
 ];
 
 /**
- * The workloads of a hunt's episodes. If there is none, its tests have schedules, as a server's do.
- * An episode's clients move from node to node, so they cannot check the guarantees of a session.
+ * Returns the workloads of a hunt's episodes. If there are none, its tests have schedules, as a
+ * server's do. Episodes need a linearizable system: their clients move from node to node, and so
+ * cannot check the guarantees of a session.
  */
 export function exploredWorkloads(subject: HuntSubject, loop: StepLoop): readonly string[] {
   const { system, systemOptions, consistencyModels, workload, sim } = subject;
   const models = consistencyModels ?? declaredBy(known(systems, 'system', system), systemOptions);
   if (models && !implies(models, 'linearizable')) return [];
   if (timingOptions.some((name) => name in Object(sim))) return [];
-  function isFollowed(name: string): boolean {
+  function isSupported(name: string): boolean {
     const options = fixedOptions(subject, { workload: name });
-    // An episode retires a counter or a set after a few updates.
+    // An episode cannot keep a single counter or set, because it retires each after a few updates.
     if (keepsOneKey(options) && ['counter', 'set-full'].includes(name)) return false;
-    return Object.keys(options).every((option) => followedOptions.includes(option));
+    return Object.keys(options).every((option) => supportedOptions.includes(option));
   }
   const choices = workload === undefined ? workloadChoices(subject) : [workload];
-  return choices.filter((name) => loop.workloads.includes(name) && isFollowed(name));
+  return choices.filter((name) => loop.workloads.includes(name) && isSupported(name));
 }

@@ -1,4 +1,6 @@
-/** The faults that sequences share. */
+/**
+ * The faults that the generators of schedules share, and predicates on them.
+ */
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
@@ -17,17 +19,19 @@ export const isolate: FaultSpec = {
   direction: 'both',
   style: 'drop',
 };
+/** A partition that delivers its messages when it heals. */
 export const hold: FaultSpec = { ...isolate, style: 'hold' };
+/** A partition that resets connections, so that the nodes notice it at once. */
 export const refuse: FaultSpec = { ...isolate, style: 'refuse' };
 export const noClients: FaultSpec = { kind: 'client-cut' };
 export const membership = (change: string): FaultSpec => ({ kind: 'membership', change });
 
-/** An entry that has nothing to heal, or is healed at once. */
+/** Returns an entry that has nothing to heal, or is healed at once. */
 export function instant(at: number, fault: FaultSpec, target = 'one'): ScheduleEntry {
   return { at, for: 1, fault, target };
 }
 
-/** Holds the messages from the first node of each pair to the second. */
+/** Returns a partition that holds the messages from the first node of each pair to the second. */
 export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
   ...hold,
   shape: 'graph',
@@ -39,5 +43,6 @@ export const holding = (cuts: readonly (readonly string[])[]): FaultSpec => ({
 export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
   fault.kind === 'disk' && fault['mode'] !== 'slow';
 
+/** Whether the fault removes or demotes a voter. */
 export const isDeparture = (fault: FaultSpec): boolean =>
   fault.kind === 'membership' && ['remove', 'demote'].includes(String(fault['change']));

@@ -1,4 +1,10 @@
-/** Chooses the final checks of a generated test (docs/liveness.md#fault-tolerance). */
+/**
+ * Chooses the final checks of a generated test (docs/liveness.md#fault-tolerance).
+ *
+ * A final check is an outage or an operation that follows the workload, such as a failover.
+ * `survivors` keeps some nodes down after the faults, and requires the others to serve. The checks
+ * are costly, so seeds take turns, and a seed's `Plan` adds further ones.
+ */
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { getOrCreate } from '#packages/core/maps';
@@ -11,15 +17,21 @@ import { obstacleTo } from './check-obstacles.ts';
 import type { Plan } from './plan.ts';
 import type { Strategy } from './strategy.ts';
 
-/** Otherwise the cluster has recovered by the end of the workload. */
+/**
+ * Whether a fault of a sequence lasts until the end of the workload. Otherwise the cluster has
+ * recovered by then.
+ */
 const endsInFaults = ({ schedule, time }: TestSpec): boolean =>
   schedule.some((entry) => entry.sequence !== undefined && reachesEnd(entry, time));
 
 const reachesEnd = (entry: ScheduleEntry, time: number): boolean =>
   entry.at + entry.for >= Math.floor(1000 * time);
 
-/** The heal waits for the last requests. Without faults, the cluster would recover meanwhile. */
-const untilHeal = ({ schedule, time, opTimeoutMs }: TestSpec): ScheduleEntry[] =>
+/**
+ * Extends the faults that reach the end of the workload until the final heal. That heal waits for
+ * the last requests, and the cluster must not recover meanwhile.
+ */
+const extendedUntilHeal = ({ schedule, time, opTimeoutMs }: TestSpec): ScheduleEntry[] =>
   schedule.map((entry) =>
     reachesEnd(entry, time) ? { ...entry, for: entry.for + 3 * opTimeoutMs } : entry,
   );
@@ -33,7 +45,7 @@ const applies = (check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
 export const allowsSurvivors = (spec: TestSpec, kinds: readonly string[]): boolean =>
   !mayLoseVoters(spec) && obstacleTo('survivors', spec, kinds) === undefined;
 
-/** Such a test is shorter than most checks. */
+/** Whether the test consists of random faults. Such a test is shorter than most final checks. */
 const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ sequence }) => sequence === 'random-faults' || sequence === 'random-operations');
 
@@ -52,8 +64,9 @@ export function withFinalChecks(test: TestSpec, plan: Plan): TestSpec {
 }
 
 /**
- * Checks with the same turn share a test, and so its longer final phase. `idle` is cheap, and comes
- * often enough for the short hunts of a campaign.
+ * The seeds at which each final check is due (see `Turn`). Checks with the same `at` share a test,
+ * so that fewer tests have a long final phase. `idle` is cheap, and comes often enough for the
+ * short hunts of a campaign.
  */
 const turns: Readonly<Record<FinalCheck, Pick<Turn, 'at' | 'every'>>> = {
   idle: { at: 7, every: 15 },
@@ -67,15 +80,19 @@ const turns: Readonly<Record<FinalCheck, Pick<Turn, 'at' | 'every'>>> = {
   survivors: { at: 58 },
 };
 
-/** A check may then be skipped, and a removed node may disrupt even a correct cluster. */
+/**
+ * Whether the test may change the set of voters. A check may then be skipped, and a removed node
+ * may disrupt even a correct cluster.
+ */
 const mayChangeVoters = ({ episode, schedule }: TestSpec): boolean =>
   Boolean(episode?.spares) ||
   schedule.some(({ fault }) => ['membership', 'damage'].includes(fault.kind));
 
-/** Returns the same test with this check too. */
+/** Returns the test with this final check added. */
 export const withFinalCheck = (spec: TestSpec, check: FinalCheck): TestSpec => ({
   ...spec,
-  ...(check === 'survivors' && !spec.finalChecks?.includes(check) && { schedule: untilHeal(spec) }),
+  ...(check === 'survivors' &&
+    !spec.finalChecks?.includes(check) && { schedule: extendedUntilHeal(spec) }),
   finalChecks: finalChecks.filter((one) => one === check || spec.finalChecks?.includes(one)),
 });
 
@@ -85,53 +102,67 @@ export const finalCheckTurns = (
   allows: (check: FinalCheck, spec: TestSpec) => boolean = () => true,
 ): Turn[] =>
   finalChecks.map((check) => {
-    // A hunt of membership changes alone has no test without them.
-    const isAlone = check === 'reconfiguration' && kinds.length === 1;
+    // A hunt whose only fault is membership changes has no test without them, so any of its tests
+    // may get this check.
+    const isOnlyMembership = check === 'reconfiguration' && kinds.length === 1;
     return {
       ...turns[check],
       fits: (spec) =>
-        (isAlone || !mayChangeVoters(spec)) && allows(check, spec) && applies(check, spec, kinds),
+        (isOnlyMembership || !mayChangeVoters(spec)) &&
+        allows(check, spec) &&
+        applies(check, spec, kinds),
       add: (spec) => withFinalCheck(spec, check),
     };
   });
 
-/** A check that some tests of every hunt must have, so that no range of 100 seeds lacks it. */
+/**
+ * The recurring turn of a final check, which ensures that any range of 100 seeds has that check.
+ */
 export interface Turn {
-  /** A turn begins at this seed, and then after `every` seeds. It lasts until a test fits. */
+  /**
+   * A turn begins at the seed `at`, and again every `every` seeds. It lasts until a test `fits`,
+   * which then gets the check.
+   */
   readonly at: number;
   readonly every?: number;
   readonly fits: (spec: TestSpec) => boolean;
   readonly add: (spec: TestSpec) => TestSpec;
 }
 
-/** Any 100 seeds then contain the first 26 of a turn. */
-const usualPeriod = 75;
+/**
+ * The default of `Turn.every`. Any 100 consecutive seeds then contain the first 26 seeds of a turn,
+ * among which a test is likely to fit.
+ */
+const defaultPeriod = 75;
 
 /**
- * Wraps a generator so that the first test that fits a turn gets its check. Earlier tests are
- * generated again to find it, because a plan depends only on its seed.
+ * Wraps a generator so that the first test that fits a turn gets its check. To tell whether a test
+ * is the first, the turn's earlier tests are generated again: a test must depend only on its seed,
+ * and not on which seeds have run.
  */
 export function withTurns(
   generate: Strategy['generate'],
   turnsOf: (subject: HuntSubject) => readonly Turn[],
 ): Strategy['generate'] {
-  // Seeds usually come in order, so the tests of the last period spare most of that work.
+  // The tests of the last period are cached. Seeds usually come in order, so few are generated
+  // twice.
   const recent = new WeakMap<HuntSubject, Map<number, TestSpec>>();
   return (subject, seed) => {
-    const own = generate(subject, seed);
-    const tests = (recent.get(subject) ?? new Map<number, TestSpec>()).set(seed, own);
+    const test = generate(subject, seed);
+    const tests = (recent.get(subject) ?? new Map<number, TestSpec>()).set(seed, test);
     recent.set(subject, tests);
-    for (const other of tests.keys()) if (Math.abs(seed - other) > usualPeriod) tests.delete(other);
+    for (const other of tests.keys())
+      if (Math.abs(seed - other) > defaultPeriod) tests.delete(other);
     const testOf = (earlier: number): TestSpec =>
       getOrCreate(tests, earlier, () => generate(subject, earlier));
-    function isDue({ at, every = usualPeriod, fits }: Turn): boolean {
-      if (seed < at || !fits(own)) return false;
+    function isDue({ at, every = defaultPeriod, fits }: Turn): boolean {
+      if (seed < at || !fits(test)) return false;
       const start = seed - ((seed - at) % every);
       for (let earlier = seed - 1; earlier >= start; earlier -= 1)
         if (fits(testOf(earlier))) return false;
       return true;
     }
     const due = turnsOf(subject).filter(isDue);
-    return due.reduce((spec, { add }) => add(spec), own);
+    return due.reduce((spec, { add }) => add(spec), test);
   };
 }

@@ -1,6 +1,10 @@
 /**
- * Layouts decide which sequences a short test gets, and where: one after another, densely
+ * Layouts decide which faults a short test gets, and where: one sequence after another, densely
  * packed, or waiting for events.
+ *
+ * A sequence generates related entries of a fault schedule. Its `anchor` is the time or event at
+ * which it starts, and the node that it aims at. `t` is the election timeout in ms. Sequences are
+ * grouped into families, such as `election` and `recovery`.
  */
 
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -24,8 +28,9 @@ export interface Placed {
 }
 
 /**
- * One sequence after another, each aimed at the leader and starting before `endMs`. `next` gets the
- * name of the previous one. The pauses between them are in election timeouts.
+ * Places one sequence after another, each aimed at the leader and starting before `endMs`. `next`
+ * chooses a sequence, given the name of the previous one. The `pauses` between them are in election
+ * timeouts.
  */
 export function oneAfterAnother(
   random: Random,
@@ -48,9 +53,9 @@ export function oneAfterAnother(
 }
 
 /**
- * Up to three layers of sequences: of election or recovery sequences, of a few fault kinds, and of
- * administrative operations. In some tests the disks are slow, so that responses arrive after a
- * restart and a new leader finds its disk busy.
+ * Draws up to three overlapping layers of sequences: one of a random family, one of a few fault
+ * kinds, and one of administrative operations. In some tests the disks are slow, so that responses
+ * arrive after a restart and a new leader finds its disk busy.
  */
 export function layered(
   random: Random,
@@ -65,8 +70,8 @@ export function layered(
     return oneAfterAnother(random, some, [fromMs, endMs], next).flatMap(({ entries }) => entries);
   };
   const entries = [...layer(pick(random, ['election', 'election', 'recovery', 'single'] as const))];
-  const few = shuffle(random, space.faults).slice(0, between(random, 1, 3));
-  if (entries.length === 0 || random.below(2) === 0) entries.push(...layer('single', few));
+  const fewKinds = shuffle(random, space.faults).slice(0, between(random, 1, 3));
+  if (entries.length === 0 || random.below(2) === 0) entries.push(...layer('single', fewKinds));
   const operations = space.faults.filter(({ onRequest }) => onRequest);
   if (random.below(4) === 0) entries.push(...layer('single', operations));
   const fsyncMs = logUniform(random, space.t / 20, space.t / 2);
@@ -75,15 +80,15 @@ export function layered(
   return compose(entries, space, endMs);
 }
 
-/** One fault at an event or a time; none if no fault is allowed. */
+/** Draws one fault at an event or a time, or none if no fault is allowed. */
 export function singleFaultAt(random: Random, anchor: Anchor, space: FaultSpace): Schedule {
   if (space.faults.length === 0) return [];
   return place(chooseSequence(random, 'single', space), random, { ...space, anchor });
 }
 
 /**
- * Half of the tests get triggered entries. Every kind of event is equally likely, however seldom it
- * occurs, which favours the rare ones.
+ * Draws faults that wait for events, for half of the tests. Every kind of event is equally likely,
+ * however seldom it occurs, which favours the rare ones.
  */
 export function triggered(random: Random, space: FaultSpace, endMs: number): Schedule {
   if (space.triggers.length === 0 || random.below(2) === 0) return [];
@@ -95,8 +100,8 @@ export function triggered(random: Random, space: FaultSpace, endMs: number): Sch
 }
 
 /**
- * Each kind that stops a node or changes the cluster is in half of the tests, each other kind in an
- * eighth.
+ * Narrows the space to a few fault kinds. Each kind that stops a node or changes the cluster is
+ * kept in half of the tests, and each other kind in an eighth.
  */
 export function withFewKinds(random: Random, space: FaultSpace): FaultSpace {
   const faults = space.faults.filter(
@@ -105,17 +110,17 @@ export function withFewKinds(random: Random, space: FaultSpace): FaultSpace {
   return faults.length > 0 ? { ...space, faults } : space;
 }
 
-/** One membership change in three overlaps with a leadership transfer. */
-function overlapped(random: Random, entry: ScheduleEntry): ScheduleEntry {
+/** Makes one membership change in three overlap with a leadership transfer. */
+function withOverlappingTransfer(random: Random, entry: ScheduleEntry): ScheduleEntry {
   if (entry.fault.kind !== 'membership' || random.below(3) > 0) return entry;
   return { ...entry, fault: { ...entry.fault, transfer: true } };
 }
 
 /**
- * Many faults of few kinds, because most bugs that sparse schedules miss need several unusual
- * events at once. Half of the faults wait for one of the triggers. One in three follows the
- * previous one so closely that their effects overlap. Without `durationMs`, the test lasts long
- * enough for about 8 to 20 faults.
+ * Draws a dense schedule: many faults of few kinds, because most bugs that sparse schedules miss
+ * need several unusual events at once. Half of the faults wait for one of the triggers. One in
+ * three follows the previous one so closely that their effects overlap. Without `durationMs`, the
+ * test lasts long enough for about 8 to 20 faults.
  */
 export function dense(
   random: Random,
@@ -135,7 +140,9 @@ export function dense(
       triggers.length > 0 && random.below(2) === 0
         ? { at, on: pick(random, triggers), target: triggerTarget }
         : { at, target: pick(random, ['leader', 'leader', 'follower', 'one']) };
-    entries.push(...singleFaultAt(random, anchor, space).map((one) => overlapped(random, one)));
+    entries.push(
+      ...singleFaultAt(random, anchor, space).map((one) => withOverlappingTransfer(random, one)),
+    );
   }
   return { time: endMs / 1000, schedule: inTimeOrder(compose(entries, space, endMs)) };
 }

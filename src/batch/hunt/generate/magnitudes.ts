@@ -1,6 +1,9 @@
 /**
  * Varies the sizes, counts and timing of a test of an external system over orders of magnitude, at
  * a bounded total cost.
+ *
+ * A padded value is a workload's value that is extended to a random size. A test's scale, from
+ * `cost.ts`, is the factor by which it may cost more than the smallest.
  */
 
 import { allowsStaleReads } from '#checkers/consistency';
@@ -21,8 +24,9 @@ import { planOf } from './plan.ts';
 import { logUniform } from './sampling.ts';
 
 /**
- * `bytes`: of padded values in one test. `rate`: small requests per second, for which a slower test
- * may have larger ones.
+ * The budget of one test in each world. `bytes` is the total size of its padded values. `rate` is
+ * the number of ordinary requests per second that it can afford; a test with a lower rate may have
+ * proportionally larger requests.
  */
 const budgets = {
   real: { bytes: 24e6, rate: 1500 },
@@ -30,8 +34,8 @@ const budgets = {
 } as const;
 
 /**
- * The part of its budget that a simulated test of scale 1 writes, unless it needs more for
- * `paddedMin` values.
+ * The fraction of `budgets.sim.bytes` that a simulated test of scale 1 (see `cost.ts`) writes. It
+ * may write more to reach `paddedValuesMin`.
  */
 const smallTestShare = 1 / 16;
 
@@ -40,23 +44,26 @@ const finalReadsMax = 3000;
 const clientsMax = 60;
 const connectionsPerSecondMax = 20;
 
-/** Larger values would mostly test Dissent's I/O, and take as long as ten other tests. */
+/**
+ * The largest value, for nodes with their own I/O and for those that use Dissent's. Larger values
+ * would mostly test Dissent's I/O, and take as long as ten other tests.
+ */
 const valueSizeMax = { ownIo: 8e6, dissentsIo: 4096 };
 
 /** A test pads at least about this many values, so that some are read. */
-const paddedMin = 6;
+const paddedValuesMin = 6;
 
-/** Returns the changed fields. */
+/** Varies one aspect of a test, and returns the changed fields. */
 type Variation = (spec: TestSpec, random: Random, subject: HuntSubject) => Partial<TestSpec>;
 
-/** The traits of a test's workload; none if that is unknown. */
+/** Returns the traits of a test's workload, which are empty for an unknown workload. */
 export const traitsOf = ({ system, workload }: TestSpec): WorkloadTraits =>
   workloadsOf(system).get(workload)?.traits ?? {};
 const rateOf = ({ closedLoop, rate }: TestSpec): number => (closedLoop ? closedLoopRate : rate);
 const operationsOf = (spec: TestSpec): number => rateOf(spec) * spec.time;
 const finalReadsOf = (spec: TestSpec): number => Math.min(finalReadsMax, operationsOf(spec));
 
-function affordable({ max, scales }: Magnitude, spec: TestSpec): number {
+function affordableMax({ max, scales }: Magnitude, spec: TestSpec): number {
   if (scales === 'keys') return Math.min(max, finalReadsOf(spec) / spec.clients);
   // An ordinary request has up to four steps.
   return scales === 'request' ? Math.min(max, (4 * budgets[spec.world].rate) / rateOf(spec)) : max;
@@ -64,7 +71,7 @@ function affordable({ max, scales }: Magnitude, spec: TestSpec): number {
 
 const declaredMagnitudes: Variation = (spec, random, subject) => {
   const drawn = Object.entries(workloads.get(spec.workload)?.magnitudes ?? {})
-    // Keys that were made short-lived to reveal lost writes stay so.
+    // Keys that were made short-lived to reveal lost writes keep their short life.
     .filter(
       ([name, { min, scales }]) =>
         scales !== 'lifetime' || Number(spec.workloadOptions[name]) >= min,
@@ -72,7 +79,7 @@ const declaredMagnitudes: Variation = (spec, random, subject) => {
     .filter(() => random.below(3) > 0)
     .map(([name, one]) => [
       name,
-      logUniform(random, one.min, Math.max(one.min, affordable(one, spec))),
+      logUniform(random, one.min, Math.max(one.min, affordableMax(one, spec))),
     ]);
   const varied = { ...spec.workloadOptions, ...Object.fromEntries(drawn) };
   return { workloadOptions: { ...varied, ...fixedOptions(subject, spec) } };
@@ -86,7 +93,8 @@ export const hasLightClients = ({ system }: HuntSubject): boolean =>
   adapterOf(system)?.clientProgram === undefined;
 
 /**
- * The keys grow with the clients, because the concurrency on one key decides the cost of checking.
+ * Multiplies the clients and the keys by the same factor, because the concurrency on one key
+ * decides the cost of checking.
  */
 const manyClients: Variation = (spec, random, subject) => {
   const { clients, workloadOptions: options } = spec;
@@ -110,7 +118,7 @@ function valuesPerKey(spec: TestSpec): number {
   return traitsOf(spec).hasCollections ? Number(operationsPerKey ?? 2 * Number(writesPerKey)) : 1;
 }
 
-/** About how many requests and responses carry each value. */
+/** Estimates how many requests and responses carry each value. */
 function copiesOf(spec: TestSpec): number {
   const { fansOut, hasCollections } = traitsOf(spec);
   if (fansOut) return spec.clients / 2;
@@ -118,7 +126,8 @@ function copiesOf(spec: TestSpec): number {
 }
 
 /**
- * The bytes that the system allows for each value. A key-value client stores a collection as one.
+ * Returns the bytes that the system allows for each value. A key-value client stores a whole
+ * collection as one value, so its elements share that limit.
  */
 function bytesAllowed(spec: TestSpec): number {
   const { maxValueSize = Infinity, nativeWorkloads = [] } = systems.get(spec.system) ?? {};
@@ -126,7 +135,8 @@ function bytesAllowed(spec: TestSpec): number {
 }
 
 /**
- * At least half of the values stay small, so that a server that refuses the others is still tested.
+ * Pads some of the test's values. At least half stay small, so that a server that refuses the large
+ * ones is still tested.
  */
 function largeValues(spec: TestSpec, random: Random, subject: HuntSubject, isHuge = false) {
   const { workload, workloadOptions: options } = spec;
@@ -136,15 +146,19 @@ function largeValues(spec: TestSpec, random: Random, subject: HuntSubject, isHug
   const writes = (operationsOf(spec) * (1 + steps)) / 4;
   const bytes = budgets[spec.world].bytes / copiesOf(spec) / meanLength;
   const largest = hasOwnIo(spec.system) ? valueSizeMax.ownIo : valueSizeMax.dissentsIo;
-  const most = Math.max(256, Math.min(largest, bytes / paddedMin));
+  const most = Math.max(256, Math.min(largest, bytes / paddedValuesMin));
   const isReal = worldKindOf(spec).hasHosts;
   const size = (): number =>
     Math.min(logUniform(random, isHuge ? most : 256, most), valueSizeWithin(bytesAllowed(spec)));
-  // A real hunt has few tests, and a large value also exceeds every smaller limit.
+  // A real hunt prefers larger sizes: it has few tests, and a large value also exceeds every
+  // smaller limit.
   const valueSize = isReal ? Math.max(size(), size()) : size();
   const share = isReal ? 1 : Math.min(1, smallTestShare * scaleOf(spec.seed));
-  const padded = Math.max(Math.min(paddedMin, bytes / valueSize), (share * bytes) / valueSize);
-  const paddedShare = Number(Math.min(0.5, padded / writes).toPrecision(2));
+  const paddedCount = Math.max(
+    Math.min(paddedValuesMin, bytes / valueSize),
+    (share * bytes) / valueSize,
+  );
+  const paddedShare = Number(Math.min(0.5, paddedCount / writes).toPrecision(2));
   const workloadOptions = { valueSize, paddedShare, ...options };
   const fits = shippedWorkloads.get(workload)?.options.safeParse(workloadOptions).success;
   return fits === true ? { workloadOptions, oddValues: false } : {};
@@ -156,7 +170,10 @@ const bursts: Variation = ({ time }, random) => {
   return { bursts: { activeMs, idleMs: periodMs - activeMs } };
 };
 
-/** A guarantee that allows stale reads may hold only within one connection. */
+/**
+ * Makes clients reconnect after a few operations. That is skipped where stale reads are allowed,
+ * because such a guarantee may hold only within one connection.
+ */
 const shortConnections: Variation = (spec, random, subject) => {
   const isStateless =
     shippedWorkloads.has(spec.workload) &&
@@ -167,7 +184,9 @@ const shortConnections: Variation = (spec, random, subject) => {
   return { operationsPerConnection: logUniform(random, least, 10 * least) };
 };
 
-/** Later ones adapt to the cost of earlier ones. */
+/**
+ * The variations, in the order in which they apply. Later ones adapt to the cost of earlier ones.
+ */
 const variations: readonly (readonly [SituationName, Variation])[] = [
   ['magnitudes', declaredMagnitudes],
   ['many-clients', manyClients],
@@ -181,9 +200,9 @@ const variations: readonly (readonly [SituationName, Variation])[] = [
  * Applies the variations of magnitude that the seed's plan has. Keeps whatever the user has fixed.
  */
 export function withMagnitudes(test: TestSpec, subject: HuntSubject): TestSpec {
-  const lacksStrings = subject.stringWorkloads?.includes(test.workload) === false;
+  const storesNoStrings = subject.stringWorkloads?.includes(test.workload) === false;
   let spec =
-    lacksStrings || bytesAllowed(test) < oddValueSizeMax
+    storesNoStrings || bytesAllowed(test) < oddValueSizeMax
       ? { ...test, oddValues: subject.oddValues === true }
       : test;
   const plan = planOf(subject, test.world, test.seed);

@@ -1,6 +1,11 @@
 /**
  * Sequences in which administrative operations overlap faults and each other. Each ends with as
  * many voters as it began with, if its requests succeed.
+ *
+ * The operations are leadership transfers, membership changes and maintenance. A sequence generates
+ * related entries of a fault schedule. Its `anchor` is the time or event at which it starts, and
+ * the node that it aims at. `t` is the election timeout in ms, and `hopMs` the latency between
+ * nodes.
  */
 
 import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -23,7 +28,7 @@ import { allowedOf, allows, canIsolate, type FaultSpace, has, triggerOf } from '
 
 interface Operation {
   readonly fault: FaultSpec;
-  /** Restores the number of voters. */
+  /** The operation that restores the number of voters. */
   readonly undo?: FaultSpec;
 }
 
@@ -65,8 +70,9 @@ const canDemote = (space: FaultSpace): boolean =>
 const isChange = ({ fault }: ScheduleEntry): boolean => fault.kind === 'membership';
 
 /**
- * Makes a membership change conditional on the nodes' agreement, unless it is meant to overlap. The
- * sequences `missed-*` are exempt too, because they need a member that lags.
+ * Makes a membership change conditional on the nodes agreeing about the current members, unless it
+ * is meant to overlap. The sequences `missed-*` are exempt too, because they need a member that
+ * lags.
  */
 export const awaitingAgreement = (entry: ScheduleEntry): ScheduleEntry =>
   isChange(entry) && !entry.fault['overlap'] && !entry.sequence?.startsWith('missed-')
@@ -74,23 +80,24 @@ export const awaitingAgreement = (entry: ScheduleEntry): ScheduleEntry =>
     : entry;
 
 /**
- * Interrupts one removal or demotion by isolating the leader, and requests neither it nor another
- * change again. Either would replace the voters that a node has kept from a truncated entry.
+ * Interrupts one removal or demotion by isolating the leader, and drops all later membership
+ * changes. A retry or another change would hide the bug in which a node keeps the voters of a
+ * truncated entry.
  */
 export function withAbandonedChange(
   random: Random,
   entries: Schedule,
   { t }: FaultSpace,
 ): Schedule {
-  const leaving = entries.filter((entry) => isDeparture(entry.fault));
-  if (leaving.length === 0) return entries;
-  // Earlier changes may still be retried, so an early one is better.
-  const last = pick(random, leaving.toSorted((a, b) => a.at - b.at).slice(0, 2));
-  const fault = { ...last.fault, overlap: true, once: true };
+  const departureEntries = entries.filter((entry) => isDeparture(entry.fault));
+  if (departureEntries.length === 0) return entries;
+  // One of the first two is chosen, because the changes before it may still be retried.
+  const abandoned = pick(random, departureEntries.toSorted((a, b) => a.at - b.at).slice(0, 2));
+  const fault = { ...abandoned.fault, overlap: true, once: true };
   return [
-    ...entries.filter((entry) => !isChange(entry) || entry.at < last.at),
-    { ...last, for: between(random, 3 * t, 5 * t), fault: isolate, target: 'leader' },
-    { ...last, at: last.at + between(random, 1, t / 10), fault },
+    ...entries.filter((entry) => !isChange(entry) || entry.at < abandoned.at),
+    { ...abandoned, for: between(random, 3 * t, 5 * t), fault: isolate, target: 'leader' },
+    { ...abandoned, at: abandoned.at + between(random, 1, t / 10), fault },
   ];
 }
 
@@ -148,14 +155,15 @@ export const operationSequences = {
   ),
   /**
    * A voter leaves but keeps running, and the leader is then cut off from the other voters. The
-   * node must count for neither side.
+   * former voter must count towards the quorum of neither side.
    */
   'former-voter': sequence(
     { bug: 'learner-commits', needs: [has('membership'), canIsolate] },
     (random, placement) => {
       const { anchor, t } = placement;
       const { fault, undo } = pick(random, departures(placement));
-      // Of two voters, neither can lead without the other.
+      // In a small cluster a node is added first, because neither of two voters can lead without
+      // the other.
       const isReplaced = placement.nodes.length < 4;
       const leavesAt = anchor.at + (isReplaced ? 2 * t : 0);
       const cut = {
@@ -215,7 +223,8 @@ export const operationSequences = {
     { bug: 'sim-hashicorp-695', needs: [has('transfer'), canIsolate, seesElections], weight: 0 },
     (random, placement) => {
       const { anchor, t } = placement;
-      // A candidate first persists its term.
+      // If the system shows no candidacies, a disk write marks one: a candidate first persists its
+      // term.
       const on = campaignOf(placement) ?? triggerOf(placement, 'write');
       return [0, 1, 2].flatMap((round) => {
         const at = anchor.at + round * 1.25 * t;

@@ -1,4 +1,11 @@
-/** The options, limits and classes of files that a hunt varies, and those that one test has. */
+/**
+ * Chooses the values of the options and limits that an adapter lets a hunt vary, and lists them for
+ * the hunt's coverage. A limit is a threshold of the server, such as the log size at which it takes
+ * a snapshot.
+ *
+ * Values rotate, so that each is used before any repeats. A test's `turn` is its position in that
+ * rotation.
+ */
 
 import { independentStream, pick } from '#packages/core/random/random';
 import { defaultOptions } from '../../../adapter/groups.ts';
@@ -15,41 +22,49 @@ import { stratified, upTo } from './sampling.ts';
 const isOption = ({ system }: HuntSubject, name: string): boolean =>
   Object.hasOwn(adapterOf(system)?.options ?? {}, name);
 
-/** The declared limits that the user has not fixed. `settings` fixes all server settings. */
-const freeLimits = (subject: HuntSubject, { limits = {} }: HuntSpace) =>
+/**
+ * Returns the declared limits that the user has not fixed. The option `settings` fixes all limits
+ * that are server settings.
+ */
+const unfixedLimits = (subject: HuntSubject, { limits = {} }: HuntSpace) =>
   Object.entries(limits).filter(
     ([name]) => subject.systemOptions?.[isOption(subject, name) ? name : 'settings'] === undefined,
   );
 
 /**
- * A number sets every limit to its value of that index. One limit can keep a test from reaching
+ * Returns the ways of setting limits, among which tests rotate. A number sets every limit to its
+ * value at that index, and `lowest` to its lowest value. One limit can keep a test from reaching
  * another, so `some` leaves several or all at their defaults.
  */
 function limitModes(subject: HuntSubject, space: HuntSpace): (number | 'lowest' | 'some')[] {
-  const most = Math.max(0, ...freeLimits(subject, space).map(([, values]) => values.length));
-  return most === 0 ? ['some'] : [...upTo(most), 'lowest', 'some'];
+  const valueCountMax = Math.max(
+    0,
+    ...unfixedLimits(subject, space).map(([, values]) => values.length),
+  );
+  return valueCountMax === 0 ? ['some'] : [...upTo(valueCountMax), 'lowest', 'some'];
 }
 
-/** The turns from 0 within which `variedOptions` uses every declared value. */
+/** Returns the number of turns within which `variedOptions` uses every declared value. */
 export const optionTurns = (subject: HuntSubject, space: HuntSpace): number =>
   Math.max(
     limitModes(subject, space).length,
     ...Object.values(space.options ?? {}).map(({ length }) => length),
   );
 
-/** `series` names an independent series of turns. */
-interface Variation extends Pick<TestSettings, 'limits'> {
+/** A test's place in the rotation of option values. Each `series` is an independent rotation. */
+interface OptionDraw extends Pick<TestSettings, 'limits'> {
   readonly turn: number;
   readonly series?: number;
 }
 
-function drawLimits(subject: HuntSubject, space: HuntSpace, variation: Variation): Options {
-  const { turn, series = 0, limits } = variation;
+function drawLimits(subject: HuntSubject, space: HuntSpace, draw: OptionDraw): Options {
+  const { turn, series = 0, limits } = draw;
   const mode = limits ?? stratified(limitModes(subject, space), turn, `limits/${series}`);
   const random = independentStream(turn, `limits/${series}`);
-  const quarters = mode === 'some' ? pick(random, [0, 0, 2, 2]) : 4;
-  const drawn = freeLimits(subject, space)
-    .filter(() => mode !== 'default' && random.below(4) < quarters)
+  // Each limit is lowered with a probability of this many quarters.
+  const loweredQuarters = mode === 'some' ? pick(random, [0, 0, 2, 2]) : 4;
+  const drawn = unfixedLimits(subject, space)
+    .filter(() => mode !== 'default' && random.below(4) < loweredQuarters)
     .map(([name, values]) => {
       const wanted = mode === 'lowest' ? lowestOf(values) : values[Number(mode)];
       return [name, wanted ?? pick(random, values)] as const;
@@ -61,13 +76,9 @@ function drawLimits(subject: HuntSubject, space: HuntSpace, variation: Variation
   };
 }
 
-/** The user's options, and a value for each other option that may vary. */
-export function variedOptions(
-  subject: HuntSubject,
-  space: HuntSpace,
-  variation: Variation,
-): Options {
-  const { turn, series = 0, limits } = variation;
+/** Returns the user's options, and a value for each other option that may vary. */
+export function variedOptions(subject: HuntSubject, space: HuntSpace, draw: OptionDraw): Options {
+  const { turn, series = 0, limits } = draw;
   const adapter = adapterOf(subject.system);
   const defaults = limits === 'default' && adapter ? defaultOptions(adapter) : {};
   const preferred = (name: string, values: readonly Options[string][]) =>
@@ -78,11 +89,11 @@ export function variedOptions(
     name,
     preferred(name, values) ?? stratified(values, turn, `${name}/${series}`),
   ]);
-  const lowered = drawLimits(subject, space, variation);
+  const lowered = drawLimits(subject, space, draw);
   return { ...Object.fromEntries(varied), ...lowered, ...subject.systemOptions };
 }
 
-/** Returns what the swarm tests of a hunt vary, as `option=value` and `damage to FILES`. */
+/** Returns what the tests of a hunt vary, as `option=value` and `damage to FILES`. */
 export function knownVariations(subject: HuntSubject): readonly string[] {
   const space = declaredSpace(subject);
   if (space === undefined) return [];
@@ -90,7 +101,7 @@ export function knownVariations(subject: HuntSubject): readonly string[] {
     ([name, values]) => values.length > 1 && subject.systemOptions?.[name] === undefined,
   );
   return [
-    ...[...options, ...freeLimits(subject, space)].flatMap(([name, values]) =>
+    ...[...options, ...unfixedLimits(subject, space)].flatMap(([name, values]) =>
       [...new Set(values)].map((value) => `${name}=${value}`),
     ),
     ...(space.files ?? []).map((files) => `damage to ${files}`),

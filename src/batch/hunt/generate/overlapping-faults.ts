@@ -1,6 +1,10 @@
 /**
- * Small faults that overlap the sequences of an election test. A sequence decides who can lead, and
- * these decide which messages are late or lost, and what a node remembers.
+ * Small faults that overlap the main faults of a test with many elections. The main ones, called a
+ * sequence, decide who can lead. These decide which messages are late or lost, and what a node
+ * remembers.
+ *
+ * An anchor is the time or event at which a fault starts, and its target. `t` is the election
+ * timeout in ms, and `hopMs` the latency between nodes.
  */
 
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -24,7 +28,10 @@ const heldLink: SmallFault = (random, anchor, { nodes, t }) => ({
   fault: holding([shuffle(random, nodes).slice(0, 2)]),
 });
 
-/** If only some connections are held, newer messages overtake theirs. */
+/**
+ * Holds the messages of one node. If only some of its connections are held, newer messages overtake
+ * theirs.
+ */
 const heldNode: SmallFault = (random, anchor, { t, holdsConnections }) => {
   const direction = pick(random, ['out', 'out', 'in']);
   const connections =
@@ -33,14 +40,14 @@ const heldNode: SmallFault = (random, anchor, { t, holdsConnections }) => {
   return { ...anchor, for: heldMs(random, t), fault };
 };
 
-/** Connections break, too briefly for an election. */
+/** Breaks a node's connections, too briefly for an election. */
 const lostMessages: SmallFault = (random, anchor, { t }) => ({
   ...anchor,
   for: between(random, t / 8, t / 2),
   fault: { ...isolate, direction: pick(random, ['in', 'out', 'both']) },
 });
 
-/** A voter has time to send its response first. */
+/** Restarts nodes shortly after the anchor, so that a voter has time to send its response first. */
 const restart: SmallFault = (random, anchor, { hopMs = 1 }) => ({
   ...afterwards(anchor, between(random, hopMs, 3 * hopMs)),
   ...(random.below(4) === 0 && { target: pick(random, ['majority', 'all']) }),
@@ -63,13 +70,16 @@ const chooseFault = (random: Random, space: FaultSpace): SmallFault =>
     [transfer, allows(space, 'transfer') ? 2 : 0],
   ] as const);
 
-/** In election timeouts. Denser faults keep a sequence from reaching its later steps. */
+/**
+ * The longest gap between two of these faults, in election timeouts. Denser faults would keep a
+ * sequence from reaching its later steps.
+ */
 const longestGap = 7;
 
 /**
- * For half of the sequences: faults of one kind between these times, some of them at votes. Some
- * others get a crash after the next snapshot. All count as part of that sequence, so that shrinking
- * removes them with it.
+ * Draws the faults that overlap a placed sequence. Half of the sequences get faults of one kind,
+ * some of them at votes. A quarter get a crash after the next snapshot. All count as part of that
+ * sequence, so that shrinking removes them with it.
  */
 export function overlappingFaults(
   random: Random,

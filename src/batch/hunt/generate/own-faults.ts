@@ -1,4 +1,8 @@
-/** The layout of a situation with its own faults: some writes, those faults, and nothing else. */
+/**
+ * Builds the test of a situation that defines its own faults. A situation is a circumstance that a
+ * hunt tries to reach, such as a crash during maintenance. Such a test has some writes, those
+ * faults, and nothing else that could hide their effect. `t` is the election timeout in ms.
+ */
 
 import { pick, type Random } from '#packages/core/random/random';
 import { valueSizeWithin } from '#workloads/value-size';
@@ -11,10 +15,12 @@ import { between } from './sampling.ts';
 import { endOf, relative } from './sequence.ts';
 import { electionTimeoutOf, type FaultSpace } from './space.ts';
 
-/** In election timeouts. */
+/** The length of the longest fault sequence of any situation, in election timeouts. */
 const longestSequence = 17;
 
-/** Below the usual limits of a request: 64 KiB and 256 KiB. */
+/**
+ * The sizes of large values. They are just below the usual limits of a request: 64 KiB and 256 KiB.
+ */
 const valueSizes = [60_000, 250_000, 250_000];
 
 /** Gives a test the faults of its situation, and a load to match. */
@@ -26,27 +32,33 @@ export function withOwnFaults(
   random: Random,
 ): TestSpec {
   const fixedMs = (seconds ?? Infinity) * 1000;
+  // The faults are timed in election timeouts, which are shortened if necessary to fit the user's
+  // `--time`.
   const t = Math.min(Math.max(space.t, electionTimeoutOf(spec)), fixedMs / longestSequence);
+  // The sequence begins at the leader, once the cluster has had time to elect one.
   const anchor = { at: between(random, 1.5 * t, 2 * t), target: 'leader' };
   const placement = { ...space, t, anchor, ...(seconds !== undefined && { endMs: fixedMs }) };
   const entries = relative(faults)(random, placement).map((entry) => ({ ...entry, sequence }));
   const time = seconds ?? Math.ceil(endOf(entries) + t) / 1000;
-  const allowed = valueSizeWithin(systems.get(spec.system)?.maxValueSize ?? Infinity);
-  const valueSize = Math.min(allowed, pick(random, valueSizes));
+  const maxValueSize = valueSizeWithin(systems.get(spec.system)?.maxValueSize ?? Infinity);
+  const valueSize = Math.min(maxValueSize, pick(random, valueSizes));
   const rate = Math.ceil((bytes ? bytes / valueSize : operations) / time);
-  // At the user's own rate, there may be far more values.
+  // If the user has set a higher rate, there are more values, so each is made smaller.
   const padding = bytes && {
     valueSize: Math.ceil(valueSize / Math.max(1, (subject.rate ?? 0) / rate)),
   };
   const { sim } = spec;
-  const delays = !Object(subject.sim).goroutines && sim?.goroutines;
+  // Goroutines are not delayed, unless the user has asked for that.
+  const goroutineOptions = !Object(subject.sim).goroutines && sim?.goroutines;
   return {
     ...spec,
     time,
+    // A real test keeps its rate, unless it must write a certain number of bytes.
     ...((sim ?? bytes) && { rate: subject.rate ?? rate }),
     clients: subject.clients ?? spec.nodes * clientsPerNode(subject),
     workloadOptions: { ...padding, ...spec.workloadOptions },
-    ...(sim && delays && { sim: { ...sim, goroutines: { ...delays, stalls: 0 } } }),
+    ...(sim &&
+      goroutineOptions && { sim: { ...sim, goroutines: { ...goroutineOptions, stalls: 0 } } }),
     nemesis: [],
     schedule: inTimeOrder(compose(entries, space, 1000 * time)),
   };

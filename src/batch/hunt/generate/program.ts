@@ -1,7 +1,13 @@
 /**
- * The strategy for simulated programs. A system with an adapter gets the swarm tests of real
- * clusters, and Maelstrom nodes get short schedules. Requests cost CPU time and idle time hardly
- * does, so the rates are low.
+ * The test generator for users' programs in simulation. There are three kinds of test:
+ *
+ * - Stepped nodes usually get an episode, in which an adversary chooses each action.
+ * - Other systems with an adapter get swarm tests, each of which enables a random subset of
+ *   features.
+ * - Maelstrom nodes get short fault schedules.
+ *
+ * Requests cost CPU time and idle time hardly does, so the rates are low. `stalls` are injected
+ * delays of goroutines or threads, at code `sites` or source `lines`.
  */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
@@ -9,23 +15,24 @@ import { stallsItself } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptionName } from '../../../sim/modelled.ts';
 import { lineClasses } from '../../../sim/options.ts';
-import { adapterOf, programSimulatorOf, systems } from '../../../systems/index.ts';
+import { adapterOf, hasOwnIo, programSimulatorOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { withShutdowns } from './added-faults.ts';
 import { buildTest, fittingNodes } from './build.ts';
-import { withinCost } from './cost.ts';
 import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, kindsOf, toleratedKinds } from './declared.ts';
 import { episodeTest } from './episode-test.ts';
 import { finalCheckTurns, withFinalChecks, withTurns } from './final-checks.ts';
-import { costBesideLoop, type Plan, planOf } from './plan.ts';
+import { type Plan, planOf } from './plan.ts';
 import { shuffledKinds, withShortSchedule } from './schedule.ts';
 import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
 import { adapterFaultSpace, swarmTest } from './swarm.ts';
 import { drawWorkload } from './workload.ts';
 
-/** Generous, because waiting is cheap and a false alarm is not. */
+/**
+ * The recovery timeout is generous, because simulated waiting is cheap and a false alarm is not.
+ */
 const recoveryTimeoutMs = 60_000;
 
 /** The time scale of the faults of Maelstrom nodes, which declare none. */
@@ -34,14 +41,18 @@ const electionTimeoutMs = 500;
 const maelstromSeconds = 10;
 
 function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
-  // Only a swarm schedule keeps disk errors within what the cluster can spare.
+  // Disk faults are excluded by default, because only a swarm schedule keeps disk errors within
+  // what the cluster can spare.
   const kinds = subject.nemesis ?? toleratedKinds(subject, 'sim').filter((kind) => kind !== 'disk');
   if (declaredSpace(subject) !== undefined) return adapterFaultSpace(subject, spec, kinds);
-  // Other Maelstrom nodes are not expected to have files.
+  // These Maelstrom nodes are not expected to have files, so they get no disk triggers.
   return faultSpaceOf(spec, kinds, electionTimeoutMs, []);
 }
 
-/** Splitting small messages between nodes costs a further read for each. */
+/**
+ * Draws the latencies of the network and the disks. Only some tests split small messages between
+ * nodes, because that costs a further read for each.
+ */
 const drawEnvironment = (random: Random, splitsMessages: boolean) => ({
   network: {
     latencyMs: { min: 0.1, mean: pick(random, [0.3, 1, 2, 10]) },
@@ -51,40 +62,44 @@ const drawEnvironment = (random: Random, splitsMessages: boolean) => ({
 });
 
 /**
- * Half of the tests with frequent stalls have them at source lines, and most of those next to
- * synchronization. `line-sites.ts` lists the classes.
+ * Draws the source lines at which threads are delayed. Half of the tests with frequent delays get
+ * such lines, mostly next to synchronization. `line-sites.ts` lists the classes of lines.
  */
-function drawLines(random: Random, stalls: number) {
-  if (stalls < 0.15 || random.below(2) === 0) return {};
-  const parts = pick(random, [1, 1, 4]);
-  const part = parts * pick(random, [0, 0, 0, 1, 1, 1, 2, 3]) + random.below(parts);
-  const width = 1 / (lineClasses * parts);
-  return { lines: { from: part * width, to: (part + 1) * width } };
+function drawLines(random: Random, delayProbability: number) {
+  if (delayProbability < 0.15 || random.below(2) === 0) return {};
+  const rangeCount = pick(random, [1, 1, 4]);
+  const rangeIndex = rangeCount * pick(random, [0, 0, 0, 1, 1, 1, 2, 3]) + random.below(rangeCount);
+  const width = 1 / (lineClasses * rangeCount);
+  return { lines: { from: rangeIndex * width, to: (rangeIndex + 1) * width } };
 }
 
 /**
- * A crash or a timer falls between two steps of a goroutine only while it stalls there, so most
- * tests stall as much as a cluster can bear: a request passes some hundred locks and channels, and
- * takes up to a few hundred ms. Each stall costs an event, so they are long. Most tests concentrate
- * them on a few sites, because a race that is open most of the time survives shrinking.
+ * Draws the goroutine delays (the option calls them `stalls`). A crash or a timer can fall between
+ * two steps of a goroutine only while it is delayed, so most tests have as much delay as a cluster
+ * can bear: up to a few hundred ms for a request, which passes some hundred locks and channels.
+ * Each delay costs a simulator event, so delays are few and long. Most tests concentrate them on a
+ * few sites, because a race whose window is usually open survives shrinking.
  */
 function drawGoroutines(random: Random, lines: Random | undefined) {
-  const msPerOperation = pick(random, [0, 0.1, 0.25, 0.25, 0.5, 0.5]);
+  const delayMsPerSite = pick(random, [0, 0.1, 0.25, 0.25, 0.5, 0.5]);
   const mean = pick(random, [5, 10, 25]);
   const yields = pick(random, [0, 0.01, 0.05, 0.2]);
-  const parts = pick(random, [1, 8, 16, 16, 32]);
-  const part = random.below(parts);
-  const stalls = Math.min(0.5, (parts * msPerOperation) / mean);
+  const rangeCount = pick(random, [1, 8, 16, 16, 32]);
+  const rangeIndex = random.below(rangeCount);
+  const stalls = Math.min(0.5, (rangeCount * delayMsPerSite) / mean);
   return {
     yields,
     stalls,
     stallMs: { min: 0, mean },
-    sites: { from: part / parts, to: (part + 1) / parts },
+    sites: { from: rangeIndex / rangeCount, to: (rangeIndex + 1) / rangeCount },
     ...(lines && drawLines(lines, stalls)),
   };
 }
 
-/** A status request costs about as much as an operation. */
+/**
+ * The interval between status requests. It is long, because each costs about as much as an
+ * operation.
+ */
 const statusMs = 1000;
 
 /** Clients retry slowly, because a refused request costs as much CPU time as a served one. */
@@ -93,18 +108,23 @@ const slowRetries = { retryPauseMs: 400 };
 /** Whether the system's adapter has a `go` section. */
 export const isGo = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
 
-const models = ({ system }: HuntSubject, option: SimOptionName): boolean =>
+const simulatorSupports = ({ system }: HuntSubject, option: SimOptionName): boolean =>
   programSimulatorOf(system)?.models.includes(option) === true;
 
-/** A round trip to a program that handles its inputs in steps costs more than the inputs in it. */
+/**
+ * The steps per election timeout of a program that handles its inputs in steps. Inputs are batched,
+ * because a round trip to the program costs more than the inputs in it.
+ */
 const stepsPerTimeout = 50;
 
-/** The parts of a test that every simulated program gets. */
+/** Draws the timeouts and simulator options of a test with a schedule. */
 function drawSimulation({ subject, has }: Plan, random: (name: string) => Random) {
   const { system, systemOptions = {} } = subject;
   const defaults = systems.get(system)?.defaults;
   const isCompiled = isGo(subject) || subject.isNative === true;
-  const hasThreads = isCompiled && models(subject, 'goroutines') && !stallsItself(subject);
+  const hasThreads =
+    isCompiled && simulatorSupports(subject, 'goroutines') && !stallsItself(subject);
+  const isServer = hasOwnIo(system) && simulatorSupports(subject, 'clients.retryPauseMs');
   const lines = hasThreads && subject.isNative ? random('lines') : undefined;
   return {
     recoveryTimeoutMs: Math.max(recoveryTimeoutMs, defaults?.recoveryTimeoutMs ?? 0),
@@ -114,25 +134,29 @@ function drawSimulation({ subject, has }: Plan, random: (name: string) => Random
       statusMs,
       shortFinalPhase: true,
       followsEvents: true,
-      ...(models(subject, 'stepMs') && {
+      ...(simulatorSupports(subject, 'stepMs') && {
         stepMs: electionTimeoutOf({ system, systemOptions }) / stepsPerTimeout,
       }),
       ...((hasThreads || stallsItself(subject)) && {
         goroutines: drawGoroutines(random('goroutines'), lines),
       }),
-      ...(hasThreads && { clients: slowRetries }),
+      ...((hasThreads || isServer) && { clients: slowRetries }),
     },
   };
 }
 
-/** Maelstrom's router has a latency of its own, which is 0 by default. */
+/**
+ * Draws the system options of a Maelstrom test. Its router has a latency of its own, which would be
+ * 0 by default.
+ */
 function drawOptions({ system, systemOptions = {} }: HuntSubject, random: Random) {
   if (system !== 'maelstrom') return systemOptions;
   const drawn = { latency: pick(random, [1, 3, 10]), latencyDistribution: 'exponential' };
   return { ...drawn, ...systemOptions };
 }
 
-function scheduledTest(plan: Plan, seed: number): TestSpec {
+/** Generates a test with a schedule, still without final checks. */
+export function scheduledTest(plan: Plan, seed: number): TestSpec {
   const { subject, space } = plan;
   const random = (name: string) => independentStream(seed, `program/${name}`);
   const simulation = drawSimulation(plan, random);
@@ -159,11 +183,10 @@ function scheduledTest(plan: Plan, seed: number): TestSpec {
 
 function generate(subject: HuntSubject, seed: number): TestSpec {
   const plan = planOf(subject, 'sim', seed);
-  const { isEpisode, isExplored, space, loop } = plan;
-  if (isEpisode && loop && space) return episodeTest(subject, space, loop, seed);
+  const { isExplored, space, loop } = plan;
+  if (isExplored && loop && space) return episodeTest(subject, space, loop, seed);
   const scheduled = withAffordableClients(plan, (one) => scheduledTest(one, seed));
   const test = withFinalChecks(withShutdowns(scheduled, plan), plan);
-  if (isExplored) return subject.rate === undefined ? withinCost(test, costBesideLoop) : test;
   return loop && test.sim ? { ...test, sim: { stepLoop: {}, ...test.sim } } : test;
 }
 

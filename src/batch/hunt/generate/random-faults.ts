@@ -1,4 +1,11 @@
-/** Sequences of random faults, which reach the overlaps that no other was written for. */
+/**
+ * Sequences of random faults. They reach the overlaps of faults that no handwritten sequence
+ * covers.
+ *
+ * A sequence generates related entries of a fault schedule. Its `anchor` is the time or event at
+ * which it starts, and the node that it aims at. `t` is the election timeout in ms, and `hopMs` the
+ * latency between nodes.
+ */
 
 import type { Fault } from '#nemesis/index';
 import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -12,11 +19,14 @@ import { between, logUniform } from './sampling.ts';
 import { afterwards, type Generate, type Placement, sequence } from './sequence.ts';
 import { canIsolate, has } from './space.ts';
 
-/** A Poisson process of one kind of fault, whose rate a test draws or sets to zero. */
-interface Process {
+/**
+ * A Poisson process of one kind of fault, whose mean interval each test draws. The interval `never`
+ * turns it off.
+ */
+interface FaultProcess {
   /** The mean intervals to choose from, in election timeouts. */
   readonly intervals: readonly number[];
-  /** `ms`: the time until the next one. */
+  /** Draws one fault at the time `at`. `ms` is the time until the next one. */
   readonly draw: (random: Random, space: Placement, at: number, ms: number) => Schedule;
 }
 
@@ -27,7 +37,7 @@ function someLinks(random: Random, { nodes }: Placement): FaultSpec {
   return holding(shuffle(random, links).slice(0, between(random, 1, links.length / 2)));
 }
 
-const partitions: Process = {
+const partitions: FaultProcess = {
   intervals: [never, 1, 3],
   draw(random, space, at, ms) {
     const cut = pick(random, [someLinks(random, space), { ...isolate, shape: 'random-halves' }]);
@@ -37,17 +47,17 @@ const partitions: Process = {
 };
 
 /** Connections break, and lose the messages that are in flight. */
-const resets: Process = {
+const resets: FaultProcess = {
   intervals: [0.7, 2, 4],
   draw: (random, space, at) => [instant(at, { ...someLinks(random, space), style: 'drop' }, 'all')],
 };
 
-const restarts: Process = {
+const restarts: FaultProcess = {
   intervals: [never, 1, 3],
   draw: (random, { nodes }, at) => [instant(at, crash(random), pick(random, nodes))],
 };
 
-const depositions: Process = {
+const depositions: FaultProcess = {
   intervals: [never, 3],
   draw(random, space, at) {
     if (!seesElections(space)) return [];
@@ -57,13 +67,13 @@ const depositions: Process = {
   },
 };
 
-const transfers: Process = {
+const transfers: FaultProcess = {
   intervals: [never, never, 3],
   draw: (_, __, at) => [instant(at, { kind: 'transfer', overlap: true, once: true })],
 };
 
 /** A voter leaves, and is soon replaced or returns. */
-const changes: Process = {
+const changes: FaultProcess = {
   intervals: [1, 1, 2],
   draw(random, space, at) {
     const { fault, undo } = pick(random, departures(space));
@@ -74,14 +84,15 @@ const changes: Process = {
   },
 };
 
-/** In election timeouts, if the test has no end yet. */
+/** The duration of a sequence in election timeouts, if the test has no end yet. */
 const defaultDuration = 6;
 
 const exponential = (random: Random, mean: number): number =>
   Math.ceil(-mean * Math.log((1 + random.below(999)) / 1000));
 
-const superposed =
-  (processes: readonly Process[]): Generate =>
+/** Returns a generator that runs these processes independently, each at a rate that it draws. */
+const combined =
+  (processes: readonly FaultProcess[]): Generate =>
   (random, placement) => {
     const { anchor, t, endMs = anchor.at + defaultDuration * t } = placement;
     return processes.flatMap(({ intervals, draw }) => {
@@ -103,22 +114,28 @@ const failures = [partitions, resets, restarts, depositions];
 /** Independent failures of several kinds, which may overlap. */
 export const randomFaults = sequence(
   { bug: 'last-promise-adopted', weight: 0 },
-  superposed(failures),
+  combined(failures),
 );
 
-/** Operations among such failures. They need a leader, so each failure is omitted more often. */
+/**
+ * Administrative operations among random failures. Operations need a leader, so each kind of
+ * failure is omitted from a further third of the tests.
+ */
 export const randomOperations = sequence(
   { bug: 'change-outlives-term', needs: [has('membership'), canIsolate], weight: 0 },
   (random, placement) => {
     // With a fourth voter, two can leave at once, and the quorums of their changes can be disjoint.
     const grows = placement.nodes.length === 3 && random.below(3) > 0;
     const processes = [changes, transfers, ...failures.filter(() => random.below(3) > 0)];
-    const entries = superposed(processes)(random, placement);
+    const entries = combined(processes)(random, placement);
     return grows ? [instant(placement.anchor.at, membership('add')), ...entries] : entries;
   },
 );
 
-/** Faults that stop a node or change the cluster matter most at a precise moment. */
+/**
+ * Returns the weight of a fault kind. Faults that stop a node or change the cluster weigh more,
+ * because they gain most from a precise moment.
+ */
 function weightOf({ isGrave, onRequest, group }: Fault): number {
   if (isGrave) return 8;
   return onRequest || group === 'disks' ? 4 : 1;
@@ -134,16 +151,18 @@ function singleFault(random: Random, { anchor, faults, nodes, t }: Placement): S
   const plans = fault.plans(nodes, random).map((plan) => [plan, plan.weight] as const);
   if (plans.length === 0) return [];
   const { parameters, target } = weighted(random, plans);
-  // The anchor's node may be about to join, and only members count towards the damage that a
-  // cluster can survive.
-  const isAimed = singleNodes.includes(target) && !fault.onlyByName && random.below(4) > 0;
+  // Corruption is never aimed at the anchor's node: that node may be about to join, and only
+  // members count towards the damage that a cluster can survive.
+  const targetsAnchorNode =
+    singleNodes.includes(target) && !fault.onlyByName && random.below(4) > 0;
   return [
     {
       ...(random.below(3) === 0 ? afterwards(anchor, logUniform(random, 1, 10 * t) / 10) : anchor),
-      // Either over before a failure detector notices, or long enough for an election.
+      // The fault either ends before a failure detector notices it, or lasts long enough for an
+      // election.
       for: random.below(2) === 0 ? logUniform(random, 1, t) : between(random, t, 6 * t),
       fault: parameters as FaultSpec,
-      ...(isAimed ? {} : { target }),
+      ...(targetsAnchorNode ? {} : { target }),
     },
   ];
 }

@@ -1,7 +1,7 @@
 /**
- * The strategy for real clusters. A system that Dissent starts from an adapter gets swarm tests.
- * Other clusters start quickly or are already running, so their tests are short, and a hunt runs
- * many of them.
+ * The strategy (test generator) for real clusters. A system that Dissent starts from an adapter
+ * gets swarm tests, each of which enables a random subset of faults and features. Other clusters
+ * start quickly or are already running, so their tests are short, and a hunt runs many of them.
  */
 
 import { independentStream, type Random } from '#packages/core/random/random';

@@ -1,6 +1,11 @@
 /**
  * Sequences for bugs in storage, recovery and catch-up. Healthy peers hide what one node has lost,
  * so several of them end by making the cluster depend on that node.
+ *
+ * A sequence generates related entries of a fault schedule. Its `anchor` is the time or event at
+ * which it starts, and the node that it aims at. `t` is the election timeout in ms, and `spare` the
+ * number of nodes that the cluster can lose. A crash point is a disk call or a log line at which a
+ * node is crashed.
  */
 
 import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -20,16 +25,17 @@ import {
 } from './space.ts';
 
 /**
- * In most tests, so that no write replaces a lost one before the final reads. It also makes the
- * wait for an election cheap.
+ * Cuts off all clients in three tests of four, so that no write replaces a lost one before the
+ * final reads. That also makes the wait for an election cheap.
  */
 const withoutClients = (random: Random, from: Anchor, ms: number): Schedule =>
   random.below(4) === 0 ? [] : [{ ...from, for: ms, fault: noClients, target: 'all' }];
 
 /**
- * Makes the anchor's node the likely leader, without a leadership transfer. While it alone connects
- * two sides, the side without the leader falls behind. Once the leader is isolated, no node that
- * can reach a quorum has a longer log.
+ * Makes the anchor's node the likely leader, without a leadership transfer. A bridge partition
+ * leaves it as the only link between two sides, so the side without the leader falls behind. The
+ * leader is then isolated, and no node that can reach a quorum has a longer log than the anchor's
+ * node.
  */
 export function promote(random: Random, anchor: Anchor, { t }: FaultSpace): Schedule {
   const later = afterwards(anchor, t / 2);
@@ -41,8 +47,9 @@ export function promote(random: Random, anchor: Anchor, { t }: FaultSpace): Sche
 }
 
 /**
- * A crash just after a node has installed and acknowledged a snapshot. Its next sync would hide
- * what it has not persisted. Without that event, a rename likely marks it.
+ * Returns a crash just after a node has installed and acknowledged a snapshot, before its next sync
+ * can hide what it has not persisted. If the system has no event for that, a file rename triggers
+ * the crash, since that probably marks the installation.
  */
 export function crashAfterSnapshot(random: Random, at: number, space: FaultSpace): ScheduleEntry[] {
   const on = triggerOf(space, 'snapshotInstalled') ?? triggerOf(space, 'rename');
@@ -77,7 +84,8 @@ export const recoverySequences = {
     { bug: 'lazy-follower', needs: [canCrash] },
     relative((random, { t }) => {
       let at = 0;
-      // Without replacement, because a test of a slow system has only a dozen crashes.
+      // Targets are drawn without replacement, because a test of a slow system has only a dozen
+      // crashes.
       const targets = shuffle(random, ['leader', 'one', 'majority', 'all', 'all']);
       return targets.slice(0, between(random, 2, 5)).map((target) => {
         const entry = { at, for: logUniform(random, 10, 2 * t), fault: crash(random), target };
@@ -105,7 +113,8 @@ export const recoverySequences = {
   'crash-on-slow-disk': sequence(
     { bug: 'late-sync', needs: [canCrash, has('disk')] },
     relative((random, { t, nodes }) => {
-      // Not `leader`: the crash would wait for the status of a node that is blocked on its disk.
+      // The target is never `leader`, because the crash would wait for the status of a node that is
+      // blocked on its disk.
       const target = pick(random, [pick(random, nodes), 'all', 'all']);
       const at = between(random, t / 4, t);
       const fsyncMs = random.below(4) > 0 ? 2 * at : logUniform(random, at / 4, at);
@@ -144,8 +153,8 @@ export const recoverySequences = {
     relative((random, { t, nodes, endMs = 0 }) => {
       const target = pick(random, nodes);
       const outageMs = Math.max(4 * t, between(random, endMs / 2, 0.7 * endMs));
-      // A restarted node has only the log since its last snapshot, however much it retained in
-      // memory.
+      // The others restart, because a restarted node has only the log since its last snapshot,
+      // however much it retained in memory.
       const at = Math.round(0.8 * outageMs);
       return [
         { at: 0, for: outageMs, fault: isolate, target },
@@ -160,7 +169,8 @@ export const recoverySequences = {
     { bug: 'vote-ignores-length', needs: [canIsolate] },
     relative((random, space) => {
       const { t } = space;
-      // Not the first node, which often leads: the others should accept writes throughout.
+      // The target is not the first node, which often leads: the others should accept writes
+      // throughout.
       const target = pick(random, space.nodes.slice(1));
       const fault = pick(random, [refuse, isolate, ...allowedOf([{ kind: 'kill' }], space)]);
       const backAt = between(random, 2.5 * t, 5 * t);
@@ -189,7 +199,7 @@ export const recoverySequences = {
     relative((random, { t, nodes, spare }) => {
       const [shared = '', ...others] = shuffle(random, nodes);
       const size = Math.max(1, Math.min(spare, Math.floor(others.length / 2)));
-      // Sorted, because the first node often leads and should be in the first quorum.
+      // The nodes are sorted, because the first often leads and should be in the first quorum.
       const sorted = others.toSorted();
       const at = between(random, t / 2, 3 * t);
       const slow = { kind: 'disk', mode: 'slow', fsyncMs: logUniform(random, 5, t / 5) };
@@ -261,7 +271,10 @@ export const recoverySequences = {
   ),
 };
 
-/** A crash from which the node returns before its peers have discarded the log that it lacks. */
+/**
+ * Returns a crash so brief that the node is back before its peers have discarded the log that it
+ * lacks.
+ */
 export const crashAt = (anchor: Anchor, fault: FaultSpec): ScheduleEntry => ({
   ...anchor,
   for: 10,
@@ -269,8 +282,9 @@ export const crashAt = (anchor: Anchor, fault: FaultSpec): ScheduleEntry => ({
 });
 
 /**
- * What follows a fault at a crash point, which is the anchor. No client may ever see the damage on
- * one node: peers serve the reads and send a snapshot, and later writes replace the lost ones.
+ * The sequences that begin with a fault at a crash point, which is their anchor, and then expose
+ * its damage. Without them, clients might never see the damage on one node: peers serve the reads
+ * and send a snapshot, and later writes replace the lost ones.
  */
 export const crashPointSequences = {
   /** Each replica crashes at the point itself, so that none is left to repair the others. */

@@ -3,8 +3,8 @@
 import { independentStream, type Random, shuffle } from '#packages/core/random/random';
 
 /**
- * Stratified sampling: the value at this turn, from a list that is reshuffled whenever it runs out.
- * So every value occurs before any repeats, and series with different names are independent.
+ * Stratified sampling: returns the value at position `turn` of an endless series of shuffles of
+ * `values`. So every value occurs before any repeats. Series with different names are independent.
  */
 export function stratified<T>(values: readonly T[], turn: number, series: string): T {
   const random = independentStream(Math.floor(turn / values.length), `deck/${series}`);
@@ -14,7 +14,10 @@ export function stratified<T>(values: readonly T[], turn: number, series: string
 /** Returns the integers from 0 to `length - 1`. */
 export const upTo = (length: number): number[] => Array.from({ length }, (_, i) => i);
 
-/** Log-uniform between `min` and `max`: most faults are short, and some are long. */
+/**
+ * Draws an integer that is log-uniform between `min` and `max`, so that most are small and some are
+ * large.
+ */
 export function logUniform(random: Random, min: number, max: number): number {
   const share = random.below(1_000_001) / 1_000_000;
   return Math.max(1, Math.round(min * (max / min) ** share));

@@ -1,4 +1,4 @@
-/** The faults of the short tests of systems without an adapter. */
+/** Draws the schedules of short tests, which systems without an adapter get. */
 
 import { faultsOf } from '#nemesis/index';
 import { independentStream, type Random, shuffle } from '#packages/core/random/random';
@@ -9,7 +9,7 @@ import type { Plan } from './plan.ts';
 import { between } from './sampling.ts';
 import type { FaultSpace } from './space.ts';
 
-/** The allowed kinds in random order. Throws BadInput for an unknown kind. */
+/** Returns the allowed fault kinds in random order. Throws BadInput for an unknown kind. */
 export const shuffledKinds = ({ kinds }: Plan, random: Random): readonly string[] =>
   shuffle(
     random,
@@ -17,8 +17,9 @@ export const shuffledKinds = ({ kinds }: Plan, random: Random): readonly string[
   );
 
 /**
- * The faults of a test without an adapter. Except in election tests, half keep the schedule that
- * `dissent test` would generate. A quarter get a layered schedule, and a quarter a dense one.
+ * Draws the faults of a test without an adapter. Except in election tests, half keep the schedule
+ * that `dissent test` would generate. A quarter get a layered schedule, in which several series of
+ * faults overlap, and a quarter a dense one, with many short faults of few kinds.
  */
 export function withShortSchedule(spec: TestSpec, plan: Plan, space: FaultSpace): TestSpec {
   if (spec.system === 'maelstrom' && plan.name === 'elections')
@@ -30,6 +31,6 @@ export function withShortSchedule(spec: TestSpec, plan: Plan, space: FaultSpace)
     random.below(2) === 0
       ? layered(random, space, between(random, 0, Math.min(3 * space.t, endMs / 4)), endMs)
       : dense(random, withFewKinds(random, space), space.triggers, endMs).schedule;
-  // With `nemesis`, the workload would continue until every kind has taken effect.
+  // `nemesis` is cleared, or the workload would continue until every kind in it has taken effect.
   return schedule.length === 0 ? spec : { ...spec, nemesis: [], schedule };
 }

@@ -1,4 +1,7 @@
-/** What a fault sequence is, and how it is placed in time. */
+/**
+ * Defines a fault sequence, which is a named generator of related faults, and the helpers that
+ * place one in time.
+ */
 
 import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import type { Random } from '#packages/core/random/random';
@@ -12,9 +15,9 @@ export interface Placement extends FaultSpace {
   readonly anchor: Anchor;
   /** The end of the test's faults, if it is known. */
   readonly endMs?: number;
-  /** No other sequence follows, so it may go on until then. */
+  /** Whether no other sequence follows, so that this one may last until `endMs`. */
   readonly isAlone?: boolean;
-  /** After a crash point: the crash at its anchor. Default: any. */
+  /** The crash to inject at the anchor, for a sequence at a crash point. Default: any crash. */
   readonly fault?: FaultSpec;
 }
 
@@ -23,11 +26,11 @@ export type Generate = (random: Random, placement: Placement) => Schedule;
 
 /** A generator of related faults, with the conditions under which hunts choose it. */
 export interface FaultSequence {
-  /** A bug that needs it; see the README. */
+  /** A bug that needs this sequence. The README describes how that is checked. */
   readonly bug: string;
-  /** Without these, it would lose its purpose. */
+  /** The conditions without which the sequence would lose its purpose. */
   readonly needs?: readonly ((space: FaultSpace) => boolean)[];
-  /** Within its family; by default 1. With 0, it is chosen only by name. */
+  /** The weight within its family; by default 1. A sequence of weight 0 is chosen only by name. */
   readonly weight?: number;
   readonly generate: Generate;
 }
@@ -42,12 +45,12 @@ export const relative =
   (random, placement) =>
     generate(random, placement).map((one) => ({ ...one, at: one.at + placement.anchor.at }));
 
-/** The anchor, this much later. */
+/** Returns the anchor, delayed by `ms`. */
 export const afterwards = (anchor: Anchor, ms: number): Anchor =>
   anchor.on === undefined
     ? { ...anchor, at: anchor.at + ms }
     : { ...anchor, on: { ...anchor.on, delay: (anchor.on.delay ?? 0) + ms } };
 
-/** When the last entry ends, if triggers fire at once. */
+/** Returns when the last entry ends, assuming that triggers fire at once. */
 export const endOf = (entries: Schedule): number =>
   Math.max(0, ...entries.map((entry) => entry.at + (entry.on?.delay ?? 0) + entry.for));

@@ -1,4 +1,8 @@
-/** The fault sequences by family. A schedule's entries have the name of their sequence. */
+/**
+ * Lists the fault sequences by family, and chooses among them. A sequence is a named generator of
+ * related faults, such as "depose each new leader", and a schedule's entries carry that name. A
+ * `FaultSpace` has the faults and nodes that a test may use.
+ */
 
 import type { Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
@@ -36,7 +40,7 @@ export function fits(name: SequenceName, space: FaultSpace): boolean {
 export const familyOf = (family: Family): readonly SequenceName[] =>
   (Object.keys(families[family]) as SequenceName[]).filter((name) => sequences[name].weight !== 0);
 
-/** One of the family that fits the space, by weight. There must be one. */
+/** Chooses a sequence of the family that fits the space, by weight. At least one must fit. */
 export function chooseSequence(random: Random, family: Family, space: FaultSpace, except?: string) {
   const fitting = familyOf(family).filter((name) => name !== except && fits(name, space));
   const choices = fitting.map((name) => [name, sequences[name].weight ?? 1] as const);

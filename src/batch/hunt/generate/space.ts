@@ -28,7 +28,7 @@ export interface FaultSpace {
   readonly triggers: readonly Trigger[];
   /** How many nodes can crash permanently without losing the quorum. */
   readonly spare: number;
-  /** For a system with an adapter: its optional membership changes. */
+  /** The optional membership changes that the system's adapter supports, if it has an adapter. */
   readonly changes?: { readonly canDemote: boolean; readonly canRejoin: boolean };
   /** The only style of partition, if the system supports no other. */
   readonly cutStyle?: CutStyle | undefined;
@@ -47,7 +47,7 @@ export const electionTimeoutOf = (spec: Pick<TestSpec, 'system' | 'systemOptions
 /** How many nodes of a test can be down without losing the quorum. */
 export const spareOf = (spec: TestSpec): number => expendable(nodesOf(spec), rolesOf(spec)).length;
 
-/** The fault space of a test, with those of these kinds that its system supports. */
+/** Returns the fault space of a test, with those of `kinds` that its system supports. */
 export function faultSpaceOf(
   spec: TestSpec,
   kinds: readonly string[],
@@ -55,7 +55,8 @@ export function faultSpaceOf(
   triggers: readonly Trigger[],
 ): FaultSpace {
   const system = known(systems, 'system', spec.system);
-  // Clock faults could add up to more than the drift that leases allow for.
+  // A test with leases gets no clock faults, which could add up to more than the drift that leases
+  // allow for.
   const isLeased = spec.systemOptions['reads'] === 'lease';
   const adapter = adapterOf(spec.system);
   return {
@@ -82,11 +83,11 @@ export const allows = ({ faults }: FaultSpace, kind: string): boolean =>
 export const allowedOf = (choices: readonly FaultSpec[], space: FaultSpace): readonly FaultSpec[] =>
   choices.filter(({ kind }) => allows(space, kind));
 
-/** The first trigger of the space for any of these events or disk operations. */
+/** Returns the first trigger of the space for any of these events or disk operations. */
 export const triggerOf = ({ triggers }: FaultSpace, ...names: string[]): Trigger | undefined =>
   triggers.find(({ event, disk }) => names.includes(event ?? disk ?? ''));
 
-// The needs of sequences.
+// The following predicates are the `needs` of sequences.
 export function has(...kinds: readonly string[]): (space: FaultSpace) => boolean {
   return (space) => kinds.some((kind) => allows(space, kind));
 }

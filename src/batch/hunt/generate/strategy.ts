@@ -1,5 +1,9 @@
 /**
- * What a hunt needs to know about one kind of system. `strategies.ts` lists the implementations.
+ * Defines a strategy: the test generator for one kind of system in one world. `../strategies.ts`
+ * lists the implementations.
+ *
+ * A world is where tests run: in simulation or on real clusters. The subject is the system under
+ * test, with the parts of its tests that the user has fixed.
  */
 
 import type { Supported, Trial } from '../../../run/spec/abilities.ts';
@@ -20,11 +24,17 @@ export interface Strategy {
   generate(subject: HuntSubject, seed: number): TestSpec;
   /** What may be added to the schedule of a generated test. */
   faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace;
-  /** The supported workloads, if only a running system can tell. Starts one cluster. */
+  /**
+   * Finds out the supported workloads by starting one cluster. It is defined where only a running
+   * system can tell.
+   */
   workloads?(subject: HuntSubject, trial: Trial): Promise<Supported | undefined>;
 }
 
 export interface SimulatedStrategy extends Strategy {
-  /** A run takes so much CPU time that shrinking tries large steps first, and few seeds. */
+  /**
+   * Whether a run takes so much CPU time that shrinking should try large steps first, and few
+   * seeds.
+   */
   readonly isCostly: boolean;
 }

@@ -1,7 +1,10 @@
 /**
- * The layout of a swarm test (Groce et al., ISSTA 2012): a random subset of the sequences and fault
- * kinds, one sequence after another. Features suppress each other, as a restart hides what a disk
- * error did, so tests that omit some find more than tests that have all.
+ * Draws the schedule of a swarm test (Groce et al., ISSTA 2012): a random subset of the sequences
+ * and fault kinds, one sequence after another. Features suppress each other, as a restart hides
+ * what a disk error did, so tests that omit some find more than tests that have all.
+ *
+ * A sequence is a named generator of related faults. `test` has the settings that the seed's
+ * situation fixes, and `t` is the election timeout in ms.
  */
 
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -28,15 +31,19 @@ function stepsOf(
   endMs: number,
 ): readonly Step[] {
   const halfOf = <T>(all: readonly T[]): readonly T[] => all.filter(() => random.below(2) === 0);
-  const few = {
+  const fewKinds = {
     ...space,
     faults: shuffle(random, space.faults).slice(0, pick(random, [1, 2, 2, 4])),
   };
-  const timed: Step = (at) =>
-    singleFaultAt(random, { at, target: pick(random, ['leader', 'leader', 'one']) }, few);
-  // The entry waits while later sequences run, which cause the event.
-  const waiting: Step = (at) =>
-    singleFaultAt(random, { at, on: pick(random, space.triggers), target: triggerTarget }, few);
+  const timedFault: Step = (at) =>
+    singleFaultAt(random, { at, target: pick(random, ['leader', 'leader', 'one']) }, fewKinds);
+  // A triggered entry waits while later sequences run, which cause its event.
+  const triggeredFault: Step = (at) =>
+    singleFaultAt(
+      random,
+      { at, on: pick(random, space.triggers), target: triggerTarget },
+      fewKinds,
+    );
   const named = (names: readonly SequenceName[]): readonly Step[] =>
     names
       .filter((name) => fits(name, space))
@@ -44,18 +51,18 @@ function stepsOf(
         (name) => (at) =>
           place(name, random, { ...space, endMs, anchor: { at, target: 'leader' } }),
       );
-  const others = halfOf(space.triggers.length > 0 ? [timed, waiting] : [timed]);
+  const others = halfOf(space.triggers.length > 0 ? [timedFault, triggeredFault] : [timedFault]);
   const main =
     test.sequences === undefined
       ? named(shuffle(random, familyOf('recovery')).slice(0, 2))
       : named([...test.sequences, ...test.sequences, ...test.sequences]);
-  return main.length > 0 ? [...shuffle(random, main), ...others] : [timed];
+  return main.length > 0 ? [...shuffle(random, main), ...others] : [timedFault];
 }
 
 /**
- * Schedules steps one after another until `untilMs`, in shuffled rounds. It begins with the first
- * step, because a small test has no other. `gap`: the longest pause between two steps, in election
- * timeouts.
+ * Schedules steps one after another until `untilMs`, in shuffled rounds. The schedule always begins
+ * with `steps[0]`, because a small test has time for only one step. `gap` is the longest pause
+ * between two steps, in election timeouts.
  */
 function concatenate(
   random: Random,
@@ -71,7 +78,8 @@ function concatenate(
     at < untilMs;
     at += between(random, t / 2, gap * t)
   ) {
-    // Without replacement, so that even a test with few sequences has the chosen mix.
+    // Steps are drawn without replacement, so that even a test with few sequences has the chosen
+    // mix.
     if (left.length === 0) left = [...shuffle(random, steps)];
     entries.push(...(left.pop() as Step)(at));
     at = Math.max(at, endOf(entries.filter(({ on }) => on === undefined)));
@@ -80,8 +88,8 @@ function concatenate(
 }
 
 /**
- * A quarter of the tests leave the disks alone, and so run without the slower fault-injecting file
- * system.
+ * Removes the disk faults from a quarter of the tests, which then run without the slower
+ * fault-injecting file system.
  */
 function withOrWithoutDisks(
   random: Random,
@@ -89,21 +97,21 @@ function withOrWithoutDisks(
   { disks }: TestSettings,
 ): FaultSpace {
   const others = space.faults.filter(({ group }) => group !== 'disks');
-  const isPlain = disks === undefined ? random.below(4) === 0 : disks === 'plain';
-  if (others.length === 0 || !isPlain) return space;
+  const omitsDiskFaults = disks === undefined ? random.below(4) === 0 : disks === 'plain';
+  if (others.length === 0 || !omitsDiskFaults) return space;
   return { ...space, faults: others, triggers: space.triggers.filter(({ disk }) => !disk) };
 }
 
 /** The election timeouts that `disk-error-and-restart` may take. */
-const errorAndRestart = 8;
+const errorAndRestartTimeouts = 8;
 
 /**
- * A restart may reveal or repair what a disk error did, so the first error has one and the last
- * none.
+ * Draws the disk errors at the end of a test. A restart may reveal or repair what a disk error did,
+ * so the first error is followed by a restart, and the last errors are not.
  */
-function diskErrorsAround(random: Random, space: FaultSpace, lastMs: number, target: string) {
+function finalDiskErrors(random: Random, space: FaultSpace, lastMs: number, target: string) {
   const { t } = space;
-  const early = { at: Math.max(t, lastMs - errorAndRestart * t), target };
+  const early = { at: Math.max(t, lastMs - errorAndRestartTimeouts * t), target };
   const first = fits('disk-error-and-restart', space)
     ? place('disk-error-and-restart', random, { ...space, anchor: early })
     : [];
@@ -111,17 +119,18 @@ function diskErrorsAround(random: Random, space: FaultSpace, lastMs: number, tar
   return [...first, ...place('disk-errors', random, { ...space, anchor })];
 }
 
-function attempt(
+function drawSchedule(
   random: Random,
-  whole: FaultSpace,
+  fullSpace: FaultSpace,
   test: TestSettings,
   untilMs: number,
   endMs: number,
 ): ScheduleEntry[] {
-  const space = withOrWithoutDisks(random, whole, test);
+  const space = withOrWithoutDisks(random, fullSpace, test);
   const mayHaveErrors = space.faults.length === 1 || (!test.sequences && random.below(3) === 0);
   const hasErrors = allows(space, 'disk') && (test.disks === 'errors' || mayHaveErrors);
   // Short gaps interrupt recovery. Long ones let clients write what the next sequence may lose.
+  // The gap is in election timeouts, and an empty list of sequences asks for few faults.
   const gap =
     test.sequences?.length === 0 ? 20 : pick(random, test.sequences ? [2, 4] : [2, 4, 10]);
   const lastMs = hasErrors ? Math.floor(0.7 * untilMs) : untilMs;
@@ -131,7 +140,7 @@ function attempt(
   );
   if (!hasErrors) return inTimeOrder(entries);
   const target = test.disks === 'errors' ? 'leader' : 'one';
-  const errors = diskErrorsAround(random, space, lastMs, target);
+  const errors = finalDiskErrors(random, space, lastMs, target);
   return inTimeOrder([...entries, ...compose(errors, space, endMs)]);
 }
 
@@ -146,9 +155,10 @@ export function consecutive(
   untilMs: number,
   endMs = untilMs,
 ): ScheduleEntry[] {
-  // A subset of features may leave no fault at all.
-  for (let left = space.faults.length && attemptsMax; left > 0; left -= 1) {
-    const schedule = attempt(random, space, test, untilMs, endMs);
+  // The draw is repeated, because a subset of features may leave no fault at all.
+  const attempts = space.faults.length > 0 ? attemptsMax : 0;
+  for (let left = attempts; left > 0; left -= 1) {
+    const schedule = drawSchedule(random, space, test, untilMs, endMs);
     if (schedule.length > 0) return schedule;
   }
   return [];

@@ -1,4 +1,13 @@
-/** Swarm tests of a system with an adapter. */
+/**
+ * Generates the swarm tests of a system with an adapter, for real clusters and simulation. Each
+ * test enables only some features, as its situation and its seed decide. This file chooses the
+ * cluster, the options and the workload, and then calls the layout that draws the faults.
+ *
+ * A situation is a circumstance that a hunt tries to reach, such as a crash during maintenance. The
+ * seed's `Plan` names it, and its `test` has the settings that it fixes. A `HuntSpace` is what the
+ * adapter's field `hunt` lets tests vary. A shared start is a checkpoint of a started cluster, from
+ * which several tests continue.
+ */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { HuntSpace } from '../../../adapter/system.ts';
@@ -28,22 +37,34 @@ import { drawWorkload } from './workload.ts';
 /** The declared duration of a test, or else 15 seconds. */
 export const testSeconds = ({ time = 15 }: HuntSpace): number => time;
 
-/** A process needs about this long to restart, however short its election timeout is. */
+/**
+ * The shortest time scale of faults. A process needs about this long to restart, however short its
+ * election timeout is.
+ */
 const minTimeScaleMs = 500;
 
 /** A long election timeout is scaled down until this many fit into the test. */
 const timeoutsPerTest = 24;
 
-/** The same for a test that lasts as long as its sequences need. */
+/**
+ * The longest time scale of a test without a fixed duration, which lasts as long as its sequences
+ * need.
+ */
 const maxTimeScaleMs = 1500;
 
-/** The duration in seconds, unless the test may last as long as its faults need. */
+/**
+ * Returns the test's fixed duration in seconds, or undefined if it may last as long as its faults
+ * need.
+ */
 const fixedSeconds = (subject: HuntSubject, { world, time }: TestSpec): number | undefined =>
   world === 'real' ? time : subject.time;
 
 const streamsOf = (seed: number) => (name: string) => independentStream(seed, `real-swarm/${name}`);
 
-/** The fault space of an adapter's test. Its time scale is limited to fit the test's duration. */
+/**
+ * Returns the fault space of an adapter's test. Its time scale is limited to fit the test's
+ * duration.
+ */
 export function adapterFaultSpace(
   subject: HuntSubject,
   spec: TestSpec,
@@ -52,7 +73,8 @@ export function adapterFaultSpace(
   const seconds = fixedSeconds(subject, spec);
   const maxMs = seconds === undefined ? maxTimeScaleMs : (seconds * 1000) / timeoutsPerTest;
   const t = Math.min(Math.max(electionTimeoutOf(spec), minTimeScaleMs), maxMs);
-  // A single node has no quorum from the moment that a second is added until that has joined.
+  // A single node also gets no membership changes: it has no quorum from the moment that a second
+  // node is added until that has joined.
   const usable = kinds.filter(
     (kind) => spec.nodes > 1 || !(needsPeers(kind) || kind === 'membership'),
   );
@@ -75,15 +97,15 @@ function generateNodes({ sizes, test: { size } }: Plan, random: Random): number 
 }
 
 /**
- * The final reads visit every key on every node. This many for each second of the workload take a
- * tenth of its time.
+ * The number of final reads that a test can afford per second of its workload. They then take a
+ * tenth as long as the workload. They read every key on every node.
  */
 const finalReadsPerSecond = 100;
 const realClosedLoopRate = 1000;
 
 /**
- * A later write hides a lost one, and the first write of a key takes another code path. So half of
- * the tests retire keys early.
+ * Sets how many operations a key gets. A later write hides a lost one, and the first write of a key
+ * takes another code path, so half of the tests retire keys early.
  */
 function withKeyLifetime(
   options: Readonly<Record<string, unknown>>,
@@ -100,7 +122,7 @@ function withKeyLifetime(
   const lifetime = between(random, 3, 10);
   if ('writesPerKey' in options) return { ...options, writesPerKey: lifetime };
   if (!('operationsPerKey' in options)) return options;
-  // Most keys must be written. To find a loss, the final reads suffice.
+  // Reads are limited, so that most keys are written. The final reads suffice to find a loss.
   const readShare = workload === 'default' ? 0.2 : 0.5;
   return {
     ...options,
@@ -109,22 +131,34 @@ function withKeyLifetime(
   };
 }
 
-/** Shared starts rotate within this many seeds, among enough to use every option value. */
+/**
+ * A series of this many seeds rotates among the same shared starts, of which there are enough to
+ * use every option value.
+ */
 const seedsPerSeries = 128;
 
-/** A worker may have the memory for only one checkpoint. */
+/**
+ * This many consecutive seeds share a start, because a worker may have the memory for only one
+ * checkpoint.
+ */
 const seedsInARow = 3;
 
-/** If a start is costly, most tests share one: the turn of its options, and the series of that. */
+/**
+ * Returns the start that the test shares with others, as a turn and a series in the rotation of
+ * options. Returns undefined if it has its own start. Most tests share one if starts are costly.
+ */
 function sharedStartOf(plan: Plan, space: HuntSpace) {
-  // A connection keeps its segment size.
+  // A test that splits messages needs its own start, because a connection keeps its segment size.
   if (!plan.subject.hasCostlyStart || plan.has('split-messages')) return undefined;
   const at = plan.turn % seedsPerSeries;
   const turn = Math.floor(at / seedsInARow) % optionTurns(plan.subject, space);
   return { series: plan.turn - at, turn: plan.test.limits ? 0 : turn };
 }
 
-/** The test of a seed, still without faults. `settings`: the parts that only its world has. */
+/**
+ * Generates the test of a seed, still without faults. `settings` has the parts that are specific to
+ * its world.
+ */
 function baseTest(plan: Plan, space: HuntSpace, seed: number, settings: Partial<TestRequest>) {
   const { subject, world, test, turn } = plan;
   const random = streamsOf(seed);
@@ -144,7 +178,7 @@ function baseTest(plan: Plan, space: HuntSpace, seed: number, settings: Partial<
     },
     oddValues: takesOddValues(subject) && plan.has('odd-values'),
     ...(test.diskProfile && { diskProfile: test.diskProfile }),
-    // Refuses kinds that the system cannot have.
+    // The kinds are passed so that building the test rejects those that the system cannot have.
     nemesis: plan.kinds,
     schedule: [],
     nodes,
@@ -167,14 +201,14 @@ export function swarmTest(plan: Plan, space: HuntSpace, seed: number, settings =
   const { subject, kinds, name } = plan;
   const [base, random] = [baseTest(plan, space, seed, settings), streamsOf(seed)];
   const seconds = fixedSeconds(subject, base);
-  const held = (spec: TestSpec): TestSpec =>
+  const withPlannedHolds = (spec: TestSpec): TestSpec =>
     plan.has('held-messages')
       ? withHeldMessages(spec, electionSpace(spec, subject, kinds, seconds))
       : spec;
-  if (isElectionLayout(name)) return held(withElections(base, plan, seconds));
+  if (isElectionLayout(name)) return withPlannedHolds(withElections(base, plan, seconds));
   const faults = adapterFaultSpace(subject, base, kinds);
   if (plan.faults) return withOwnFaults(base, plan, faults, seconds, random('script'));
   const spec = withMagnitudes(withSwarmSchedule(base, plan, faults, random('schedule')), subject);
-  // With `nemesis`, the workload would continue until every kind has taken effect.
-  return held({ ...spec, nemesis: [], schedule: withDamagedFiles(spec, plan) });
+  // `nemesis` is cleared, or the workload would continue until every kind in it has taken effect.
+  return withPlannedHolds({ ...spec, nemesis: [], schedule: withDamagedFiles(spec, plan) });
 }

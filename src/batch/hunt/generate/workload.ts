@@ -1,4 +1,9 @@
-/** Chooses the workload of a seed, and its contention. */
+/**
+ * Chooses the workload of a seed, and its contention.
+ *
+ * The subject is the system under test, with the parts of its tests that the user has fixed. `test`
+ * has the settings that the seed's `Plan` fixes.
+ */
 
 import { pick, type Random } from '#packages/core/random/random';
 import { shippedWorkloads, workloads } from '#workloads/index';
@@ -8,20 +13,28 @@ import { systems } from '../../../systems/index.ts';
 import type { HuntSubject, ProbedSubject } from '../subject.ts';
 import type { Plan } from './plan.ts';
 
-/** Half of the tests prefer the workloads that reveal most bugs, by their `sharpness`. */
-function pickWorkload(random: Random, served: readonly string[], isSensitive: boolean): string {
+/**
+ * Picks one of the `served` workloads. Sensitive workloads are those with a `sharpness`, which
+ * reveal most bugs. Half of the tests pick among them by that weight, or all tests with
+ * `prefersSensitive`.
+ */
+function pickWorkload(
+  random: Random,
+  served: readonly string[],
+  prefersSensitive: boolean,
+): string {
   const sensitive = served.flatMap((name) =>
     Array.from({ length: shippedWorkloads.get(name)?.sharpness ?? 0 }, () => name),
   );
   return pick(
     random,
-    sensitive.length > 0 && (isSensitive || random.below(2) === 0) ? sensitive : served,
+    sensitive.length > 0 && (prefersSensitive || random.below(2) === 0) ? sensitive : served,
   );
 }
 
 const kindOf = (system: string) => known(systems, 'system', system);
 
-/** The workloads that seeds choose from. Throws BadInput for an unknown system. */
+/** Returns the workloads that seeds choose from. Throws BadInput for an unknown system. */
 export function workloadChoices(subject: HuntSubject): readonly string[] {
   const { system, systemOptions, workloads: supported, consistencyModels } = subject;
   const kind = kindOf(system);
@@ -35,7 +48,7 @@ export function workloadChoices(subject: HuntSubject): readonly string[] {
     const found = registered.get(one);
     return found === undefined || canCheck(found, guarantee, kind);
   });
-  // If none fits, building the test says why.
+  // If no workload can check the guarantee, all are kept, so that building the test reports why.
   return fitting.length > 0 ? fitting : served;
 }
 
@@ -53,19 +66,22 @@ export function isSingleDecree({ system }: HuntSubject): boolean {
   return algorithm === undefined && declared?.length === 1 && declared[0] === 'consensus';
 }
 
-/** Consecutive proposals compete for one key. After its first few, a key is decided already. */
+/**
+ * Draws options with which consecutive proposals compete for one key. A key gets only a few, after
+ * which it is decided anyway.
+ */
 export const competingProposals = (random: Random) => ({
   activeKeys: 1,
   proposalsPerKey: pick(random, [2, 3, 3, 5]),
 });
 
-/** By operation: a workload whose reads show a request that was applied twice. */
+/** Maps an operation to a workload whose reads show a request that was applied twice. */
 const nonIdempotent = { add: 'counter', append: 'set-full' };
 const nonIdempotentOneIn = 3;
 
 /**
- * For a share of the tests, a workload of `add` or `append`. An emulated operation does not count,
- * because its compare-and-set fails when it is applied again.
+ * Draws a workload of `add` or `append` for some of the tests. An emulated operation does not
+ * count, because its compare-and-set fails when it is applied again.
  */
 function drawNonIdempotent(subject: ProbedSubject, random: Random): string | undefined {
   const declared = Object.entries(nonIdempotent).flatMap(([operation, name]) =>
@@ -88,11 +104,11 @@ export function drawWorkload(
   const registered = kind.ownWorkloads ?? workloads;
   const choices = workloadChoices(subject);
   const isUsual = preferred === 'default' && (faults !== undefined || random.below(4) > 0);
-  const isSensitive = preferred === 'sensitive';
+  const prefersSensitive = preferred === 'sensitive';
   const name =
     workload ??
-    (isSensitive ? drawNonIdempotent(subject, random) : undefined) ??
-    (isUsual ? usualWorkload(subject) : pickWorkload(random, choices, isSensitive));
+    (prefersSensitive ? drawNonIdempotent(subject, random) : undefined) ??
+    (isUsual ? usualWorkload(subject) : pickWorkload(random, choices, prefersSensitive));
   return {
     workload: name,
     workloadOptions:

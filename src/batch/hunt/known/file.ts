@@ -1,4 +1,9 @@
-/** Reads the files of `--known`: one signature per line, each optionally followed by conditions. */
+/**
+ * Reads the files of `--known`: one signature per line, each optionally followed by conditions.
+ *
+ * A signature is the text that identifies a failure across runs, such as
+ * `checker linearizable: stale-read`. A hunt continues past the failures that such a file lists.
+ */
 
 import { faults } from '#nemesis/index';
 import { perCommand } from '#packages/core/command-scope';
@@ -21,7 +26,10 @@ import { whyUnmatchable } from './unmatchable.ts';
 const signatureStart = /^(?:(?:crash|invariant|assertion|liveness|checker .+?): \S|checker .*\*)/;
 const condition = new RegExp(`^(${conditionNames.join('|')}) ?: ?(.*)$`);
 
-/** A misspelled name counts only with the usual spaces, because a crash message may contain "|". */
+/**
+ * Matches the "|" before a condition. An unknown name counts as a misspelled condition only with
+ * the usual spaces around it, because a crash message may also contain "|".
+ */
 const beforeCondition = new RegExp(
   String.raw`\s\|\s+(?=\w+:(?:\s|$))|\|\s*(?=(?:${conditionNames.join('|')}) ?:(?!:))`,
 );
@@ -30,13 +38,20 @@ const allowed =
   'allowed: a signature as a hunt prints it, such as "checker linearizable: stale-read"; ' +
   `after "|" or below it conditions (${conditionNames.join(', ')}), such as "fault: kill"; comments after "#"`;
 
+/** Matches a condition with a quoted value, in which "#" and "|" are ordinary characters. */
 const quotedCondition = /^\w+: *(?:"[^"]*"|'[^']*')(?=\s*$|\s+#|\s*\|)/;
 
-/** Logs number things as in `segment #0`, and cutting that off would mute more than was meant. */
+/**
+ * Returns the pattern at which a comment starts. It is stricter in `log:` and `disk:`, because logs
+ * number things as in `segment #0`, and cutting that off would mute more than was meant.
+ */
 const commentIn = (text: string): RegExp =>
   /^(?:log|disk):/.test(text) ? /\s#+(?:\s|$)|(?:\t|\s\s)#/ : /(?:^|\s)#/;
 
-/** Tolerates the label that a hunt prints, and the dash and quotes of a YAML list. */
+/**
+ * Splits a line into its signature and conditions, without its comment. It tolerates the label that
+ * a hunt prints, and the dash and quotes of a YAML list.
+ */
 function partsOfLine(line: string): readonly string[] {
   const content = line.trim().replace(/^(?:- +)?(?:(?:New )?signature: +)?/, '');
   const [, , quoted] = /^(["'])(.*?)\1(?:\s+#.*)?$/.exec(content) ?? [];
@@ -64,7 +79,7 @@ function problemOf(name: string, pattern: string): string | undefined {
   return `names no fault kind; allowed: ${kinds.join(', ')}`;
 }
 
-/** Each signature and condition, with its file and line. */
+/** Returns each signature and condition in a file, with its path and line number. */
 const partsOf = (path: string) =>
   readUserText(path, 'the known failures')
     .split('\n')
@@ -113,8 +128,8 @@ export const readKnown = (sources: string | readonly string[] = []): readonly Kn
   [sources].flat().flatMap((one) => (one === 'published' ? publishedFailures : readFile(one)));
 
 /**
- * Reads the known failures of `sources`, and those that each system's adapter declares, which mute
- * no other system.
+ * Reads the known failures of `sources`, and those that each system's adapter declares. The latter
+ * apply only to that system.
  */
 export const knownFailuresOf = (
   systems: readonly string[],

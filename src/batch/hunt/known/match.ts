@@ -1,9 +1,13 @@
-/** Marks the failures of a run that a list of known failures mutes. */
+/**
+ * Marks the failures of a run that a list of known failures mutes, so that a hunt continues past
+ * them. A run may have several failures, each called a symptom, and a signature is the text that
+ * identifies one across runs. A known failure never hides a new one of the same run.
+ */
 
 import { logsInFolder } from '#checkers/log-pattern';
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import { coarseSignature, isAnonymousCrash, withoutCaller } from '#packages/core/stable-text';
+import { isAnonymousCrash } from '#packages/core/stable-text';
 import { eventsInHistory } from '#reports/run/history-events';
 import type { FinishedRun } from '../../../run/analyze/check.ts';
 import { failedWith } from '../../../run/analyze/signature.ts';
@@ -23,14 +27,14 @@ export const conditionNames = [
 export type ConditionName = (typeof conditionNames)[number];
 
 /**
- * A failure that a hunt mutes. It is plain data, for workers. In its patterns, `*` stands for any
- * text.
+ * A failure that a hunt mutes. It is plain data, so that it can be sent to workers. In its
+ * patterns, `*` stands for any text.
  */
 export interface KnownFailure {
-  /** A file and line, or the name of a published finding. */
+  /** Where the entry comes from: a file and line, or the name of a published finding. */
   readonly source: string;
   readonly signature: string;
-  /** All must hold for the run. */
+  /** The conditions that must all hold for a run. */
   readonly conditions: readonly (readonly [ConditionName, pattern: string])[];
 }
 
@@ -74,12 +78,13 @@ function fitsVersion(pattern: string, version: string): boolean {
   const release = /\d+(?:\.\d+)+/.exec(version)?.[0] ?? '';
   const [, bound] = versionBound.exec(pattern) ?? [];
   if (bound === undefined) return fits(pattern, version) || fits(pattern, release);
-  // The number in Go's pseudo-version of a commit may be far below that of its branch.
+  // A Go pseudo-version never matches a bound, because its number may be far below that of the
+  // commit's branch.
   const isRelease = release !== '' && !/\d{14}-[\da-f]{12}/.test(version);
   return isRelease && release.localeCompare(bound, 'en', { numeric: true }) <= 0;
 }
 
-/** `version`: of the server, if the run has no folder. */
+/** A finished run. `version` is the server's version, for a run that has no folder. */
 type Run = FinishedRun & { readonly version?: string | undefined };
 
 /**
@@ -120,14 +125,16 @@ export const namesCause = ({ conditions }: KnownFailure): boolean =>
     ([name, pattern]) => ['log', 'disk', 'fault'].includes(name) && /[^*\s]/.test(pattern),
   );
 
-/** The ways in which the entry may spell the symptom's signature. */
-function formsOf(
-  { signature, formerSignature = signature }: Symptom,
+/**
+ * Returns the spellings of the symptom's signature that the entry may match. A crash without a
+ * message or a place is matched only by an entry that names its cause.
+ */
+function signatureFormsOf(
+  { signature, broaderSignature = signature }: Symptom,
   entry: KnownFailure,
 ): string[] {
-  const older = [formerSignature, withoutCaller(formerSignature), coarseSignature(formerSignature)];
   const withoutId = signature.replace(/(?<=^invariant: ).*/, withoutInvariantId);
-  return [signature, withoutId, ...older].filter(
+  return [signature, withoutId, broaderSignature].filter(
     (one) => namesCause(entry) || !isAnonymousCrash(one),
   );
 }
@@ -144,13 +151,16 @@ function nearlyFits(pattern: string, text: string): boolean {
   return found.endsWith(wanted.slice(typoAt + maxTypoLength));
 }
 
-/** What keeps the entry from muting the symptom. Undefined if they differ in more than one way. */
+/**
+ * Returns how the entry differs from the symptom: an empty list if it matches, and one difference
+ * if it nearly matches. Returns undefined if they differ more than that.
+ */
 async function mismatches(
   entry: KnownFailure,
   symptom: Symptom,
   run: Run,
 ): Promise<readonly string[] | undefined> {
-  const forms = formsOf(symptom, entry);
+  const forms = signatureFormsOf(symptom, entry);
   const isSame = forms.some((one) => fits(entry.signature, one));
   if (!isSame && !forms.some((one) => nearlyFits(entry.signature, one))) return undefined;
   const found = isSame ? [] : [`it says "${entry.signature}"`];
@@ -162,7 +172,11 @@ async function mismatches(
   return found;
 }
 
-async function marked(
+/**
+ * Returns the symptom with the source of the first entry that mutes it (`known`), or else with a
+ * note on an entry that nearly does (`nearMatch`).
+ */
+async function markIfKnown(
   symptom: Symptom,
   run: Run,
   known: readonly KnownFailure[],
@@ -187,14 +201,18 @@ export async function withKnown(
   known: readonly KnownFailure[] = [],
 ): Promise<Verdict> {
   if (known.length === 0) return verdict;
+  // Leads are violated protocol rules without visible harm, which leave a test inconclusive. If all
+  // are known, they count as known failures instead.
   if (verdict.kind === 'undecided' && verdict.leads) {
-    const all = await Promise.all(verdict.leads.map((one) => marked(one, run, known)));
+    const all = await Promise.all(verdict.leads.map((one) => markIfKnown(one, run, known)));
     const leads = all.filter((one) => one.known === undefined);
     return leads.length > 0
       ? { ...verdict, leads }
       : confirming({ ...verdict, leads: all }, () => true);
   }
-  const symptoms = await Promise.all(symptomsIn(verdict).map((one) => marked(one, run, known)));
+  const symptoms = await Promise.all(
+    symptomsIn(verdict).map((one) => markIfKnown(one, run, known)),
+  );
   const first = symptoms.find((one) => one.known === undefined) ?? symptoms[0];
   return first === undefined ? verdict : { ...verdict, ...failedWith(first, symptoms) };
 }
@@ -206,7 +224,7 @@ export async function withKnown(
 export const mutesAnomalies = (known: readonly KnownFailure[]): boolean =>
   known.some(({ signature }) => signature.startsWith('checker'));
 
-/** Whether any known failure is a stall. */
+/** Whether any known failure is a liveness failure. */
 export const mutesStalls = (known: readonly KnownFailure[]): boolean =>
   known.some(({ signature }) => signature.startsWith('liveness'));
 
@@ -215,8 +233,8 @@ export const newSymptoms = (verdict: Verdict): readonly Symptom[] =>
   symptomsIn(verdict).filter(({ known }) => known === undefined);
 
 /**
- * The outcome, reported by its failure with this signature. Undefined if it has none, or a known
- * one.
+ * Returns the outcome with the failure of this signature as its main failure. Returns undefined if
+ * it has no such failure, or if that failure is known.
  */
 export function showing<O extends { readonly verdict: Verdict }>(
   signature: string | undefined,

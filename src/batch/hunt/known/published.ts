@@ -1,12 +1,15 @@
 /**
- * `--known published`: the bugs of etcd, NATS and ZooKeeper in the catalogue of findings. A fixed
- * bug is muted only in the release that its finding tests, and an open one up to the last release
- * in which it was seen, so that a regression is new.
+ * The entries of `--known published`: the bugs of etcd, NATS and ZooKeeper in the catalogue of
+ * findings. A fixed bug is muted only in the release that its finding tests, and an open one up to
+ * the last release in which it was seen, so that a regression is reported as new.
  */
 
 import type { ConditionName, KnownFailure } from './match.ts';
 
-/** A finding's name begins with its system. */
+/**
+ * Returns the known failures of one finding. The system is taken from the start of the finding's
+ * name.
+ */
 function finding(
   source: string,
   signatures: readonly string[],
@@ -19,7 +22,7 @@ function finding(
   return signatures.map((signature) => ({ source, signature, conditions }));
 }
 
-/** How the checkers of the workloads name a replica that lacks writes. */
+/** The signatures with which the checkers report a replica that lacks writes. */
 const missingWrites = [
   'replicas: diverged-replicas',
   'replicas: revision-decreased',
@@ -36,10 +39,11 @@ const missingWrites = [
   'watch: missing-event',
 ].map((anomaly) => `checker ${anomaly}`);
 /**
- * An etcd member that lacks writes gives the later ones other revisions, which upsets any watch.
+ * The signatures of an etcd member that lacks writes. It gives later writes other revisions, which
+ * can fail any check of a watch.
  */
 const otherRevisions = [...missingWrites, 'checker watch: *'];
-const stalls = ['liveness: *'];
+const livenessFailures = ['liveness: *'];
 
 const [lastEtcd, lastZooKeeper] = ['<=3.7.5', '<=3.10.0'];
 
@@ -105,15 +109,15 @@ export const publishedFailures: readonly KnownFailure[] = [
     version: '<=2.15.4',
     ...writeError,
   }),
-  finding('nats-stream-deletion', stalls, { version: '2.10.22', fault: 'kill' }),
-  finding('nats-stuck-leader', stalls, { version: '2.12.1', ...writeError }),
+  finding('nats-stream-deletion', livenessFailures, { version: '2.10.22', fault: 'kill' }),
+  finding('nats-stuck-leader', livenessFailures, { version: '2.12.1', ...writeError }),
   finding('zookeeper-lagging-follower', missingWrites, {
     version: '3.9.3',
     fault: 'kill',
     log: 'Getting a diff from the leader',
   }),
-  // Since 3.9.4 the server refuses to start.
-  finding('zookeeper-log-gap', ['crash: *cached out of order*', ...stalls], {
+  // Since 3.9.4 a server with a gap in its log refuses to start. Earlier ones lack the writes.
+  finding('zookeeper-log-gap', ['crash: *cached out of order*', ...livenessFailures], {
     ...discardedLog,
     version: '<=3.9.5',
     log: 'cached out of order',

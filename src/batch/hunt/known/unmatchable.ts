@@ -1,4 +1,7 @@
-/** Recognizes known failures that no run can match. */
+/**
+ * Recognizes entries of known failures that no run can match, so that the user is warned about
+ * them.
+ */
 
 import { parseSignature } from '#packages/core/failure-identity';
 import { catalogue, withoutInvariantId } from '#packages/core/invariant-catalogue';
@@ -42,7 +45,10 @@ function conditionProblem({ conditions }: KnownFailure): string | undefined {
 
 const isClusterSize = (pattern: string): boolean => /^[1-9*][\d*]*$/.test(pattern);
 
-/** Why the entry mutes nothing, as the rest of a sentence about it. */
+/**
+ * Returns why the entry mutes nothing, worded to follow its signature in a sentence. Returns
+ * undefined if it can match.
+ */
 export function whyUnmatchable(entry: KnownFailure): string | undefined {
   if (isAnonymousCrash(entry.signature) && !namesCause(entry))
     return 'mutes no crash that lacks a message and a place, because any bug could cause one; add a log:, disk: or fault: condition';

@@ -1,5 +1,11 @@
 /**
- * The measured strength of a simulated repro: how often its variations fail while the bug exists.
+ * Defines a calibration: the measurement of how often the variations of a simulated repro fail
+ * while its bug exists. A replay uses it to decide how many passing variations show that the bug is
+ * fixed.
+ *
+ * A variation is a test like the repro's, with another seed and timing. An amplified test is a
+ * larger one that repeats the repro's faults, so that it fails more often. A miss is a replay that
+ * passes although the bug remains.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -12,7 +18,10 @@ import { conditionalRate, groupsSchema, preconditionsText, totalOf } from './pre
 import { missText, passesNeeded } from './reproduction-rate.ts';
 import { sharedEventsSchema } from './shared-events.ts';
 
-/** All that shrinking changes in a test, so that these parts stay valid when it shrinks further. */
+/**
+ * The fields that shrinking changes in a test. They are stored together, so that they stay
+ * consistent when the repro's own test shrinks further.
+ */
 const shrunkFields = {
   nodes: true,
   clients: true,
@@ -36,7 +45,10 @@ export const partsOf = (test: TestSpec): Amplified => ({
   ...(test.sim?.goroutines && { goroutines: test.sim.goroutines }),
 });
 
-/** Returns the test with these fields, and with generated instead of scripted operations. */
+/**
+ * Returns the test with the given parts in place of its own. Its script is dropped, so its
+ * operations are generated unless the parts have a script.
+ */
 export function withParts(
   test: TestSpec,
   { goroutines, rate = test.rate, ...parts }: Amplified,
@@ -65,11 +77,11 @@ export const calibrationSchema = z
   .strictObject({
     runs: z.int().min(1).max(calibrationRunsMax),
     failed: z.int().min(1),
-    /** If given, the variations are of this test. */
+    /** If set, the variations are derived from this amplified test, instead of the repro's own. */
     amplified: amplifiedSchema.optional(),
-    /** For an episode: the search of each variation ends after this many. */
+    /** If the test has an episode, the search of each variation ends after this many episodes. */
     episodes: z.int().min(1).optional(),
-    /** Programs only. */
+    /** The runs, grouped by what they reached. Only programs have this field and `events`. */
     scenarios: groupsSchema.optional(),
     events: sharedEventsSchema.optional(),
   })
@@ -86,14 +98,15 @@ export const calibrationSchema = z
 export type Calibration = z.infer<typeof calibrationSchema>;
 
 /**
- * An edit can make a bug rarer than it was measured to be, so a replay exceeds what a pass needs.
+ * The chance of a miss that a replay aims for, and its least number of variations. Both are
+ * stricter than a pass requires, because an edit can make a bug rarer than it was measured to be.
  */
 const aim = { miss: 0.01, variations: 6 };
 
 /** The most variations that a replay runs without `--variations`. */
 export const defaultVariations = 200;
 
-/** The passing variations after which a replay ends by default. */
+/** Returns the number of passing variations after which a replay ends by default. */
 export const variationsNeeded = (rate: Calibration | undefined): number =>
   rate === undefined
     ? Infinity

@@ -1,4 +1,7 @@
-/** Whether a simulated run without a repro's failure could have shown it. */
+/**
+ * Decides whether a passing simulated run of a repro is evidence of a fix. It is not if the run
+ * could not have shown the failure, as when no fault took effect.
+ */
 
 import { gapsOfRun } from '#packages/core/claim';
 import { gapTexts } from '#reports/kit/claim-text';
@@ -12,16 +15,19 @@ import type { Repro } from './repro.ts';
 
 /** Whether a run of a repro could have shown its failure. */
 export interface ReplayEvidence {
-  /** False if it proves nothing by passing, as when no fault took effect. */
+  /** False if the run proves nothing by passing, as when no fault took effect. */
   readonly isEvidence: boolean;
-  /** A defect of the set-up that has the same consequence, with its remedy. */
+  /** A defect of the set-up that kept the run from showing the failure, with its remedy. */
   readonly gap?: string | undefined;
 }
 
 /**
- * Returns the run's verdict, in which `idle` becomes `passed` if a probe's write was served and the
- * repro's failure is not a checker's. Only a checker needs the clients' own writes. A repro whose
- * failure is a violated rule confirms that rule.
+ * Returns the run's verdict, adjusted to the repro's failure:
+ *
+ * - A violated protocol rule without visible harm becomes a failure if it is the repro's rule.
+ * - `idle`, which says that too few operations succeeded, becomes `passed` if the healed cluster
+ *   served a write, unless a checker found the repro's failure. Only a checker needs the clients'
+ *   own writes.
  */
 export function verdictFor(
   { failure }: Repro,
@@ -41,6 +47,7 @@ export function verdictFor(
 export function evidenceOf({ spec, failure }: Repro, outcome: Outcome): ReplayEvidence {
   // A known failure may have cut the run short.
   const { claims } = outcome.verdict.kind === 'failed' ? claimsOfTest({ spec, outcome }) : outcome;
+  // Each claim records whether one kind of fault or one check was exercised.
   const injected = claims.filter(({ kind, mayBeChance }) => kind === 'fault' && !mayBeChance);
   const missed = gapsOfRun(injected);
   const isEvidence = spec.schedule.length === 0 || missed.length < injected.length;
@@ -53,7 +60,7 @@ export const couldFail = ({ isEvidence, gap }: ReplayEvidence): boolean =>
   isEvidence && gap === undefined;
 
 /**
- * Whether the run passed although it could have failed. Only such runs lower the chance of a miss:
+ * Whether the run passed although it could have failed. Only such runs are evidence of a fix:
  * a known failure may have ended its run early.
  */
 export const isFullPass = (run: ReplayEvidence & Pick<Outcome, 'verdict'>): boolean =>

@@ -1,6 +1,6 @@
 /**
- * The facts that the report of a repro adds: how it was found and shrunk, and which options differ
- * from their defaults.
+ * Builds the facts that the report of a repro adds: how it was found and shrunk, and which options
+ * differ from their defaults.
  */
 
 import { plural } from '#reports/kit/text';
@@ -10,7 +10,7 @@ import { defaultSimOptions } from '../builtin/simulator.ts';
 import { rateText } from './calibration.ts';
 import type { Repro } from './repro.ts';
 
-/** The scalar values of nested options, by path: `network.latencyMs.mean`. */
+/** Flattens nested options into pairs of a path, such as `network.latencyMs.mean`, and a value. */
 function leaves(value: unknown, path = ''): (readonly [string, string])[] {
   if (typeof value !== 'object' || value === null) return [[path, JSON.stringify(value) ?? '']];
   return Object.entries(value).flatMap(([name, inner]) =>
@@ -18,7 +18,7 @@ function leaves(value: unknown, path = ''): (readonly [string, string])[] {
   );
 }
 
-/** The options that differ from their defaults: `reads="lease"`. */
+/** Lists the options that differ from their defaults, in the form `reads="lease"`. */
 function changed(given: unknown, defaults: unknown): string[] {
   const usual = new Map(leaves(defaults));
   return leaves(given).flatMap(([name, value]) =>
@@ -26,9 +26,12 @@ function changed(given: unknown, defaults: unknown): string[] {
   );
 }
 
-/** Hunts set these for their own cost and checks. They say nothing about the failure. */
+/**
+ * The options that a hunt sets for its own speed and checks. The report omits them, because they
+ * say nothing about the failure.
+ */
 const harnessOption =
-  /^(?:followsEvents|stopsAtAnomaly|continuesPast|shortFinalPhase|statusMs|healsBandwidth|auditsRecovery)[.=]/;
+  /^(?:followsEvents|stopsAtAnomaly|continuesPast|shortFinalPhase|statusMs|maxPollMs|healsBandwidth|auditsRecovery)[.=]/;
 
 const sizeOf = (faults: number, operations: number): string =>
   `${plural(faults, 'fault')}, ${plural(operations, 'operation')}`;

@@ -1,11 +1,9 @@
 /**
- * The page of a repro, which is the report of a run of it. A simulated repro always gives the same
- * page.
+ * Builds the HTML report (page) of a repro from a run of it, and the summary that a hunt prints. A
+ * simulated repro always gives the same page.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { logsInFolder } from '#checkers/log-pattern';
 import { stallsLabel } from '#packages/core/stall-marks';
 import { renderHtml } from '#reports/kit/html';
@@ -13,6 +11,7 @@ import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';
 import { briefEvidence, otherCauses } from '#reports/verdict/brief';
 import { failureTitle } from '#reports/verdict/failure-title';
+import { ownedFolder } from '../../../cluster/owned-folder.ts';
 import { analyzeFailure } from '../../../run/analyze/analyze.ts';
 import { readReport } from '../../../run/analyze/render.ts';
 import { noteExecution } from '../../../run/programs/run-program.ts';
@@ -26,7 +25,7 @@ import { stallSitesIn, stallsIn } from './stall-sites.ts';
 
 export interface FailurePage {
   readonly html: string;
-  /** Omitted if the test no longer fails. */
+  /** The failure in one sentence. It is omitted if the test no longer fails. */
   readonly headline?: string;
   readonly evidence?: string[];
   /** The evidence of a liveness failure, one sentence each. */
@@ -35,11 +34,16 @@ export interface FailurePage {
   readonly logged?: string[];
   /** What to rule out before blaming the system. */
   readonly advice?: string[];
-  /** Only for a failure that needs stalls of goroutines or threads. */
+  /**
+   * The source lines at which goroutines or threads were delayed, if the failure needs such delays.
+   */
   readonly stallSites?: string;
 }
 
-/** The evidence in a hunt's result. The headline of a crash already quotes its cause. */
+/**
+ * Extracts the evidence that a hunt's result shows. Log lines are omitted for a crash, whose
+ * headline already quotes its cause.
+ */
 export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePage, 'html'> {
   if (evidence === undefined) return {};
   const texts = (...kinds: readonly string[]): string[] =>
@@ -54,6 +58,7 @@ export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePa
   };
 }
 
+/** Extracts from a report what a hunt prints about the failure. */
 export function summaryFrom(data: ReportData): Omit<FailurePage, 'html'> {
   const stallSites = data.test.more?.[stallsLabel];
   const advice = [...(data.verdict.advice ?? []), ...otherCauses(data)];
@@ -71,7 +76,10 @@ export const pageFrom = (data: ReportData): FailurePage => ({
   ...summaryFrom(data),
 });
 
-/** The report of a run of the repro. `command` replays it. */
+/**
+ * Returns the report of the repro's run in `folder`. `command` is the command that replays the
+ * repro.
+ */
 export async function reproReport(
   folder: string,
   repro: Repro,
@@ -80,22 +88,22 @@ export async function reproReport(
 ): Promise<ReportData> {
   const data = await read(folder, repro.failure.signature);
   const signatures = data.results.failures?.map(({ signature }) => signature).join('; ');
-  const canStall = (repro.spec.sim?.goroutines?.stalls ?? 0) > 0;
-  const logs = logsInFolder(canStall ? folder : undefined);
+  const hasDelays = (repro.spec.sim?.goroutines?.stalls ?? 0) > 0;
+  const logs = logsInFolder(hasDelays ? folder : undefined);
   const sites = await (stallsItself(repro.spec) ? stallsIn(logs) : stallSitesIn(logs.values()));
-  const stalls = sites.length > 0 && { [stallsLabel]: sites.join('; ') };
+  const delaySites = sites.length > 0 && { [stallsLabel]: sites.join('; ') };
   const more = {
     ...data.test.more,
     ...factsOf(repro),
-    ...stalls,
+    ...delaySites,
     ...(signatures && { signatures }),
   };
   return { ...data, test: { ...data.test, command, more } };
 }
 
 /**
- * For a simulated repro that was just recorded. `startsAnew`: a run in the same process is
- * independent enough to verify it.
+ * Returns the page of a simulated repro that was just recorded. `startsAnew` says that a run in the
+ * same process is independent enough to verify the repro.
  */
 export async function failurePage(
   repro: Repro,
@@ -108,12 +116,13 @@ export async function failurePage(
 }
 
 /**
- * A hunt stops a run at its first violation; this runs it to its end, which can show what clients
- * lost. `isFresh`: the code cannot have changed. Rejects with HarnessFailure if the simulation
+ * Runs a simulated repro, and returns its report. A hunt stops a run at its first violation, but
+ * this run continues to its end, which can show what clients lost. `isFresh` says that the code
+ * cannot have changed since the repro was recorded. Rejects with HarnessFailure if the simulation
  * itself fails.
  */
 export async function explain(repro: Repro, command = '', isFresh = false): Promise<ReportData> {
-  const store = mkdtempSync(join(tmpdir(), 'dissent-explain-'));
+  const store = ownedFolder('explain');
   try {
     const { folder } = await simulateIntoFolder(
       { ...repro.spec, trace: true },
@@ -124,7 +133,7 @@ export async function explain(repro: Repro, command = '', isFresh = false): Prom
       folder,
       repro,
       command,
-      isFresh ? undefined : await differenceFrom(repro),
+      isFresh ? undefined : await replayForWarning(repro),
       analyzeFailure,
     );
   } finally {
@@ -133,7 +142,8 @@ export async function explain(repro: Repro, command = '', isFresh = false): Prom
 }
 
 /**
- * The report of a traced run of a simulated repro. It has no date, so that it is always the same.
+ * Returns the report of a traced run of a simulated repro. The report has no date, so that it is
+ * always the same.
  */
 export async function simulatedReport(
   folder: string,
@@ -148,10 +158,13 @@ export async function simulatedReport(
   return { ...data, test: { ...test, ...(warning && { warning }) }, ...(source && { source }) };
 }
 
-const differenceFrom = async (repro: Repro): Promise<string | undefined> =>
+const replayForWarning = async (repro: Repro): Promise<string | undefined> =>
   changeWarning(await replayRepro(repro, { variations: 0 }), repro);
 
-/** For the report of the stored test. */
+/**
+ * Returns the report's warning that the replay of the stored test differs from the recorded run, or
+ * undefined if it is identical.
+ */
 export function changeWarning(replayed: Replayed, { failure }: Repro): string | undefined {
   const changed = 'the code has changed since this was found';
   if (replayed.kind === 'same') return undefined;

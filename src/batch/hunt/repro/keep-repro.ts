@@ -67,8 +67,8 @@ export function overwrite(path: string, text: string): void {
 }
 
 /**
- * Replaces the file with a smaller test, or deletes it if an earlier hunt has saved an identical
- * one. Never throws: on an error, the original stays.
+ * Replaces the file with a smaller test. If an earlier hunt has saved an identical repro, it
+ * deletes this file and returns that one. It never throws: on an error, the original stays.
  */
 export function replaceRepro(kept: Kept, stem: string, repro: Repro): Kept {
   const text = serializeRepro(repro);

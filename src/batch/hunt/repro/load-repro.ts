@@ -31,21 +31,24 @@ import { type Repro, readRepro } from './repro.ts';
 
 /** What a replay may change in a stored test. */
 export interface Overrides {
-  /** Only validated against the other overrides. The caller changes the world. */
+  /**
+   * The world of the replay. It is used here only to validate the other overrides; the caller
+   * applies it.
+   */
   readonly world?: TestSpec['world'];
   readonly nodeCpu?: NonNullable<TestSpec['nodeCpu']>;
   readonly diskProfile?: NonNullable<TestSpec['diskProfile']>;
   readonly regions?: NonNullable<TestSpec['regions']>;
-  /** Added to the environment of every node. */
+  /** Variables to add to the environment of every node. */
   readonly env?: NonNullable<TestSpec['env']>;
-  /** Replace the recorded options of the same names. */
+  /** Options that replace the recorded ones of the same names. */
   readonly systemOptions?: TestSpec['systemOptions'];
   readonly adapter?: string;
   /** The program of a Maelstrom test. */
   readonly bin?: string;
 }
 
-/** The adapter, or the program of a Maelstrom test. */
+/** Returns the path of the file under test: the adapter, or the program of a Maelstrom test. */
 export const testedFile = ({ system, systemFile, systemOptions }: TestSpec): string | undefined =>
   system === 'maelstrom' ? String(systemOptions['bin']) : systemFile;
 
@@ -63,7 +66,8 @@ async function withAdapter(spec: TestSpec, source: string, adapter?: string): Pr
     );
   }
   const system = await prepareSystemFile(systemFile);
-  // A state machine's file defines several systems.
+  // A state machine's file defines several systems, so the recorded one is kept if this file
+  // defines it.
   if (systems.get(spec.system)?.file === systemFile) return { ...spec, systemFile };
   if (adapter !== undefined) return { ...spec, system, systemFile };
   throw new BadInput(
@@ -72,8 +76,9 @@ async function withAdapter(spec: TestSpec, source: string, adapter?: string): Pr
 }
 
 /**
- * Throws BadInput if the test has a fault that its adapter now excludes. Otherwise it returns the
- * test without such kinds among those that the variations of its episode may inject.
+ * Applies the adapter's current `excludeFaults`. Throws BadInput if the schedule has an excluded
+ * fault. Otherwise it removes the excluded kinds from those that variations of the test's episode
+ * may inject.
  */
 function withinExclusions(spec: TestSpec, source: string): TestSpec {
   const { schedule, episode, systemOptions } = spec;
@@ -138,22 +143,25 @@ interface CommittedRepro {
   readonly projectPaths: ProjectPaths;
 }
 
-/** Returns where the repro is committed, or undefined if it follows the working directory. */
+/**
+ * Returns where the repro is committed. Returns undefined if it is still in a results folder, or in
+ * no repository.
+ */
 function asCommitted({ spec, projectPaths }: Repro, path: string): CommittedRepro | undefined {
   const folder = realpathSync(dirname(path));
-  // Repros of earlier releases have no `projectPaths`.
   if (projectPaths === undefined || isResultsFolder(folder)) return undefined;
   const root = repositoryOf(folder);
   return root === undefined ? undefined : { path, folder, root, spec, projectPaths };
 }
 
-/** The flag that replaces the file under test. */
+/** Returns the flag with which the user can name another file to test. */
 const flagOf = ({ systemFile }: TestSpec): string =>
   systemFile === undefined ? '--bin' : '--adapter';
 
 /**
  * Throws BadInput if another file with a recorded file's name is nearer to the repro, as in a copy
- * of a project. `isReplaced`: the user has named the file to test, so that one is not in doubt.
+ * of a project. `isReplaced` says that the user has named the file to test, which is then not in
+ * doubt.
  */
 function refuseAmbiguousFiles(
   { path, folder, root, spec, projectPaths }: CommittedRepro,
@@ -184,7 +192,7 @@ function refuseOtherRepository({ path, root, spec }: CommittedRepro): void {
 
 /**
  * Reads a repro and loads its test. Throws BadInput if it cannot be run, or if it might test the
- * files of another clone or project, with which it must not pass.
+ * files of another clone or project, which could give a false pass.
  */
 export async function loadRepro(path: string, overrides: Overrides): Promise<Repro> {
   const repro = readRepro(path);
@@ -199,7 +207,8 @@ export async function loadRepro(path: string, overrides: Overrides): Promise<Rep
 
 /**
  * Names the stored options that differ from the adapter's current defaults, or returns ''. A replay
- * keeps them, because a new default may only hide the bug, but that default may also be the fix.
+ * keeps the stored options, because a new default may only hide the bug. The user is told, because
+ * it may also be the fix.
  */
 function optionsNote({ system, systemFile, systemOptions }: TestSpec): string {
   if (systemFile === undefined) return '';

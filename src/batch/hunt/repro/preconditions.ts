@@ -1,6 +1,11 @@
 /**
- * The preconditions of a failure: the scenarios and events that all failing runs of its calibration
- * share. A variation without them could not have shown the bug.
+ * Derives the preconditions of a failure: the scenarios and events that all failing runs of its
+ * calibration share. A variation without them could not have shown the bug, so a replay does not
+ * count it.
+ *
+ * A calibration measures how often variations of a repro, which are tests with other seeds and
+ * timing, fail while the bug exists. A scenario is something that happened to the cluster, such as
+ * a failover, and an event is a log line or a disk call.
  */
 
 import { z } from 'zod';
@@ -22,7 +27,8 @@ export const groupsSchema = z.array(
 );
 type Groups = z.infer<typeof groupsSchema>;
 
-type Grouped = Rate & {
+/** The fields of a calibration from which its preconditions are derived. */
+type GroupedRate = Rate & {
   readonly scenarios?: Groups | undefined;
   readonly events?: SharedEvents | undefined;
 };
@@ -51,17 +57,23 @@ export function withRun(groups: Groups, reached: string[], hasFailed: boolean): 
   }));
 }
 
-/** What fewer failing runs have in common is mostly chance. */
+/**
+ * Preconditions are derived only once this many runs have failed. What fewer runs have in common is
+ * mostly chance.
+ */
 export const failuresMin = 3;
 
 /** Returns the scenarios and events that all failing runs reached; none if too few runs failed. */
-export const preconditionsOf = (calibration: Grouped | undefined): string[] =>
+export const preconditionsOf = (calibration: GroupedRate | undefined): string[] =>
   calibration?.scenarios && calibration.failed >= failuresMin
     ? commonTo(calibration.scenarios, [...scenarios, ...(calibration.events?.steps.flat() ?? [])])
     : [];
 
-/** The failure rate of the variations that a replay counts. */
-export function conditionalRate(calibration: Grouped): Rate {
+/**
+ * Returns the failure rate among the calibration's runs that met all preconditions. A replay counts
+ * only such variations.
+ */
+export function conditionalRate(calibration: GroupedRate): Rate {
   const needed = preconditionsOf(calibration);
   const counted = calibration.scenarios?.filter(({ reached }) =>
     needed.every((one) => reached.includes(one)),
@@ -71,6 +83,7 @@ export function conditionalRate(calibration: Grouped): Rate {
 
 const earlierTimeout = 'the earlier election timeout';
 
+/** For each scenario: its description, and what a user can restore to reach it again. */
 const texts: Readonly<Record<Scenario, { readonly what: string; readonly restore: string }>> = {
   snapshot: {
     what: 'an installed snapshot',
@@ -89,16 +102,16 @@ const isScenario = (name: string): name is Scenario => Object.hasOwn(texts, name
  * Lists the preconditions in words, or returns ''. It omits an election timeout that a failover
  * implies.
  */
-export function preconditionsText(calibration: Grouped): string {
+export function preconditionsText(calibration: GroupedRate): string {
   const needed = preconditionsOf(calibration);
-  const isSelective = (one: string): boolean =>
+  const isEventThatSomeRunLacked = (one: string): boolean =>
     !isScenario(one) && !calibration.scenarios?.every(({ reached }) => reached.includes(one));
   return [
     ...needed
       .filter(isScenario)
       .filter((one) => one !== 'election-timeout' || !needed.includes('failover'))
       .map((one) => texts[one].what),
-    ...(needed.some(isSelective) ? ['the events that all failing runs share'] : []),
+    ...(needed.some(isEventThatSomeRunLacked) ? ['the events that all failing runs share'] : []),
   ].join(' and ');
 }
 
@@ -115,8 +128,8 @@ function adviceFor(name: string): Record<'what' | 'restore' | 'entry', string> {
 }
 
 /**
- * Names the precondition that the most variations lacked, with a remedy. `missing` has those that
- * each variation lacked.
+ * Names the precondition that the most variations lacked, with a remedy. `missing` lists the unmet
+ * preconditions of each variation.
  */
 export function unreachedText(missing: readonly (readonly string[])[]): string {
   const lacking = (one: string): number => missing.filter((all) => all.includes(one)).length;

@@ -10,7 +10,7 @@ import { isCommandFault } from '../../../run/spec/command-fault.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { campaignFile } from '../../file-names.ts';
 
-/** By a file's path in the test: its path from the root of its repository. */
+/** Maps a file's path in the test to its path from the root of its repository. */
 export type ProjectPaths = Readonly<Record<string, string>>;
 
 /** Returns the root of the nearest Git, Mercurial or Jujutsu repository that contains the path. */
@@ -21,6 +21,7 @@ export const repositoryOf = (path: string): string | undefined =>
 
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 
+/** Returns the test with `map` applied to the path of each of the user's files. */
 function mapFiles(spec: TestSpec, map: (path: string) => string): TestSpec {
   const { systemFile, workloadFile, faultFiles, systemOptions } = spec;
   const { bin, args, events } = systemOptions;
@@ -53,8 +54,8 @@ function filesOf(spec: TestSpec): readonly string[] {
 }
 
 /**
- * Returns the paths of the test's files within their repositories. Undefined if no file of the test
- * is in a repository.
+ * Returns the paths of the test's files within their repositories, or undefined if none of them is
+ * in a repository.
  */
 export function projectPathsOf(spec: TestSpec): ProjectPaths | undefined {
   const paths = filesOf(spec).flatMap((path) => {
@@ -64,18 +65,24 @@ export function projectPathsOf(spec: TestSpec): ProjectPaths | undefined {
   return paths.length === 0 ? undefined : Object.fromEntries(paths);
 }
 
-/** Whether a hunt or a campaign wrote its results here. */
+/** Whether a hunt or a campaign wrote its results to this folder. */
 export const isResultsFolder = (folder: string): boolean =>
   lstatSync(join(folder, 'latest'), { throwIfNoEntry: false })?.isSymbolicLink() === true ||
   upFrom(resolve(folder)).some((one) => existsSync(join(one, campaignFile)));
 
-/** Up to the repository's root. A shared folder such as /tmp belongs to no project. */
+/**
+ * Returns the folder and its ancestors up to the repository's root. Outside a repository it stops
+ * at a shared folder such as /tmp, which belongs to no project.
+ */
 function projectFolders(folder: string): readonly string[] {
   const [all, root] = [upFrom(folder), repositoryOf(folder)];
   return root === undefined ? upToShared(folder) : all.slice(0, all.indexOf(root) + 1);
 }
 
-/** Leading folders may be dropped: they can name the clone in which the hunt ran. */
+/**
+ * Finds the file with this path that is nearest to `folder`. It also tries the path without its
+ * leading folders, which may name the clone in which the hunt ran.
+ */
 function nearest(folder: string, path: string): string | undefined {
   const names = path.split(sep).filter((name) => !['', '.', '..'].includes(name));
   return projectFolders(folder)
@@ -83,30 +90,42 @@ function nearest(folder: string, path: string): string | undefined {
     .find(isFile);
 }
 
+/**
+ * Returns the nearest file with the `recorded` path, else `path` within `folder` if it exists
+ * there, else `path` itself.
+ */
 const search = (folder: string, path: string, recorded = path): string =>
   nearest(folder, recorded) ?? [join(folder, path)].find(isFile) ?? path;
 
-/** `path` without the trailing names that it shares with `other`; at least one name. */
+/**
+ * Returns `path` without the trailing names that it shares with `other`. At least one name remains.
+ */
 const distinctPart = (path: string, other: string): string =>
   basename(path) === basename(other) && dirname(path) !== '.'
     ? distinctPart(dirname(path), dirname(other))
     : path;
 
-/** `recorded` is relative to the repository's root. The search is for projects that have moved. */
+/**
+ * Returns the current path of a file that a repro in `folder` names. It expects the file at
+ * `recorded`, which is relative to the repository's root, and otherwise searches for it, since the
+ * project may have moved.
+ */
 function locate(folder: string, path: string, recorded: string | undefined): string {
   const root = repositoryOf(folder);
   if (root === undefined || recorded === undefined) return search(folder, path, recorded);
   const expected = join(root, recorded);
   if (isFile(expected)) return expected;
   const found = search(folder, path, recorded);
-  // A program that is not built yet must not be replaced by that of another project.
+  // The recorded file may be missing only because it is not built yet. If its project is still in
+  // place, a file of the same name in another project must not replace it.
   const hasMoved = !existsSync(join(root, distinctPart(recorded, relative(root, found))));
   return hasMoved || repositoryOf(found) !== root ? found : expected;
 }
 
 /**
- * The recorded files that still exist, although another of their name is nearer to the repro, as in
- * a copy of a project. Testing either could pass the wrong code. Paths are relative to `root`.
+ * Returns the recorded files that still exist, although another of the same name is nearer to the
+ * repro, as in a copy of a project. Choosing either could test the wrong code. Paths are relative
+ * to `root`.
  */
 export const ambiguousFiles = (
   root: string,
@@ -118,18 +137,19 @@ export const ambiguousFiles = (
     .map((recorded) => ({ recorded, nearer: relative(root, search(folder, recorded)) }))
     .filter(({ recorded, nearer }) => recorded !== nearer);
 
-/** The test with paths that hold in the working directory. */
+/** Returns the test with the paths of its files resolved for the current working directory. */
 export function withProjectFiles(
   reproFile: string,
   spec: TestSpec,
   paths: ProjectPaths = {},
 ): TestSpec {
   const folder = realpathSync(dirname(reproFile));
-  // The command that a hunt prints tests what the hunt did, even if that is in another project.
-  const isAsHunted = isResultsFolder(folder) && repositoryOf(folder) === repositoryOf('.');
+  // The replay command that a hunt prints must test the files that the hunt tested, even those of
+  // another project.
+  const isInHuntResults = isResultsFolder(folder) && repositoryOf(folder) === repositoryOf('.');
   return mapFiles(spec, (path) => {
     const recorded = Object.hasOwn(paths, path) ? paths[path] : undefined;
-    const found = isAsHunted && isFile(path) ? path : locate(folder, path, recorded);
+    const found = isInHuntResults && isFile(path) ? path : locate(folder, path, recorded);
     return resolve(found) === resolve(path) ? path : relative('.', found);
   });
 }

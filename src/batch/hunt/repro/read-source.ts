@@ -2,7 +2,10 @@
 
 import { readFileSync, statSync } from 'node:fs';
 
-/** The tested program chooses the path, and a report may be published, so only code is read. */
+/**
+ * The names of source files. Only these are read, because the tested program chooses the path, and
+ * a report may be published.
+ */
 const sourceName =
   /\.([cm]?[jt]sx?|go|py|rs|java|kt|scala|clj[cs]?|[ch](pp|xx)?|cc|cs|fs|rb|exs?|erl|hs|ml|zig|swift|lua)$/;
 const bytesMax = 2_000_000;

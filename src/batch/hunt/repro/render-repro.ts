@@ -9,7 +9,10 @@ import { explain } from './explain.ts';
 import { type Repro, readRepro, replayCommand } from './repro.ts';
 import { pageOf } from './repro-page.ts';
 
-/** Registers the user's files, which define the defaults of the test's options. */
+/**
+ * Loads the user's files that a repro names, and returns it with the option defaults that they
+ * define.
+ */
 export async function withCustomParts(repro: Repro, path: string): Promise<Repro> {
   await loadParts(repro.spec);
   return { ...repro, spec: withDefaults(repro.spec, path) };

@@ -1,4 +1,4 @@
-/** Where the page of a repro file is. */
+/** Locates the HTML report of a repro file. */
 
-/** The page beside a repro file: `x.repro.json` has `x.html`. */
+/** Returns the path of the report beside a repro file: `x.html` for `x.repro.json`. */
 export const pageOf = (path: string): string => `${path.replace(/(\.repro)?\.json$/, '')}.html`;

@@ -1,4 +1,7 @@
-/** Repro files: a failing test, and everything that is needed to make it fail again. */
+/**
+ * Defines, reads and builds repro files. A repro is a failing test, with everything that is needed
+ * to make it fail again.
+ */
 
 import { statSync } from 'node:fs';
 import { z } from 'zod';
@@ -7,6 +10,7 @@ import { documentText } from '#packages/core/format';
 import { formatFields } from '#packages/core/format-fields';
 import { scriptOf } from '#packages/core/generator/script';
 import { shellWord } from '#packages/core/shell-word';
+import { shortPath } from '#packages/core/short-path';
 import { versionOption } from '../../../adapter/go/source.ts';
 import { readDocument } from '../../../run/folder/document.ts';
 import { threadCount } from '../../../run/load/spare-clients.ts';
@@ -22,29 +26,34 @@ import { projectPathsOf, withProjectFiles } from './project-files.ts';
 
 const wholeReproSchema = z.strictObject({
   ...formatFields,
-  /** Distinguishes it from the files of a run folder. */
+  /** `dissent-repro`, which distinguishes a repro from the files of a run folder. */
   kind: z.literal('dissent-repro'),
+  /** The test, as in `test.json`. */
   spec: specSchema,
-  /** By the path of each file in `spec`: its path from the root of its repository. */
+  /** Maps the path of each file in `spec` to its path from the root of its repository. */
   projectPaths: z.record(z.string(), z.string()).optional(),
+  /** The recorded failure: `by`, `name`, `explanation`, `brief` and `signature`. */
   failure: z.strictObject({
     by: z.enum(['checker', 'invariant', 'liveness', 'crash']),
     name: z.string(),
     explanation: z.string(),
-    /** As of an `Anomaly`. */
+    /** A shorter form of the explanation for a terminal, as in an `Anomaly`. */
     brief: z.array(z.string()).readonly().optional(),
-    /** Omitted by older versions. */
+    /** Identifies the failure across seeds, nodes and shrinking. */
     signature: z.string().optional(),
   }),
-  /** Simulated repros only: the hash of all events of the failing run. */
+  /** The hash of all events of the failing run, if it was simulated. */
   traceHash: z.string().optional(),
-  /** Simulated Go servers only: the build that failed. */
+  /**
+   * The build that failed, if the system is a simulated Go server: its `hash`, `toolchain` and
+   * `version`.
+   */
   build: z
     .strictObject({ hash: z.string(), toolchain: z.string(), version: z.string().optional() })
     .optional(),
   /**
-   * Simulated native programs only: the hashes of the host's files that they read, and the CPU that
-   * they saw.
+   * The hashes of the host's `files` that a simulated native program read, and the `cpu` that it
+   * saw.
    */
   host: z
     .strictObject({
@@ -53,21 +62,22 @@ const wholeReproSchema = z.strictObject({
     })
     .optional(),
   /**
-   * Real repros only: how often the final test was repeated, and how many of those runs failed in
-   * the same way.
+   * The failure rate of a real repro: how often the final test was repeated, and how many of those
+   * runs failed in the same way.
    */
   again: z
     .strictObject({ runs: z.number().int().min(1), failed: z.number().int().min(0) })
     .optional(),
-  /** The test repeats the faults that preceded the failure, to raise that rate. */
+  /** Set if the test repeats the faults that preceded the failure, to raise its failure rate. */
   amplified: z.literal(true).optional(),
-  /**
-   * Simulated repros only: the test before shrinking, up to its failure. Some variations use it.
-   */
+  /** The test of a simulated repro before shrinking, up to its failure. Some variations use it. */
   unshrunk: amplifiedSchema.optional(),
-  /** Simulated repros only, after `dissent shrink`. */
+  /**
+   * How often the variations of a simulated repro failed, as a hunt or `dissent shrink` measured
+   * it: `runs`, `failed`, `amplified`, `episodes`, `scenarios` and `events`.
+   */
   calibration: calibrationSchema.optional(),
-  /** The operations of the workload. Releases up to 0.2.0 also counted the final operations. */
+  /** The number of the workload's operations. */
   operations: z.number().int(),
   /**
    * The seed and the size of the test before shrinking, and the number of runs that shrinking took.
@@ -80,8 +90,8 @@ const wholeReproSchema = z.strictObject({
   }),
 });
 
-/** The field that shows how a failure repeats in each world. */
-const proofOf = { sim: 'traceHash', real: 'again' } as const;
+/** The field that a repro of each world must have, as the record of how its failure repeats. */
+const requiredField = { sim: 'traceHash', real: 'again' } as const;
 
 /**
  * The schema of repro files. A simulated repro records a trace hash, and a real one its failure
@@ -89,21 +99,23 @@ const proofOf = { sim: 'traceHash', real: 'again' } as const;
  */
 export const reproSchema = wholeReproSchema.superRefine((repro, context) => {
   const { world } = repro.spec;
-  if (repro[proofOf[world]] !== undefined) return;
+  if (repro[requiredField[world]] !== undefined) return;
   const message = `needed where "spec.world" is "${world}"`;
-  context.addIssue({ code: 'custom', path: [proofOf[world]], message });
+  context.addIssue({ code: 'custom', path: [requiredField[world]], message });
 });
 export type Repro = z.infer<typeof reproSchema>;
 
-/** The test of a run, with a script of the workload's operations in place of its generator. */
+/**
+ * Returns the test of a run, with a script of the workload's operations in place of its generator.
+ */
 export const scripted = ({ spec, outcome }: Run): ScriptedTest => ({
   ...spec,
   operations: scriptOf(outcome.history, threadCount(spec), spec.time * 1e9),
 });
 
 /**
- * The size of a test's workload. Final operations are not counted, because shrinking cannot remove
- * them.
+ * Counts the operations of a test's workload. Final operations are not counted, because shrinking
+ * cannot remove them.
  */
 export const operationsIn = (run: Run): number =>
   (run.spec.operations ?? scripted(run).operations).length;
@@ -117,8 +129,8 @@ export const originOf = (run: Run): Repro['origin'] => ({
 });
 
 /**
- * The rate of a real failure that had only its original run. Summaries recognize this object, and
- * claim no reproduction.
+ * The rate of a real failure that had only its original run. Summaries compare with this object by
+ * identity, and then do not say that the failure was reproduced.
  */
 export const notRepeated = { runs: 1, failed: 1 };
 
@@ -134,7 +146,8 @@ export function reproOf(failed: Run, origin: Repro['origin']): Repro {
   }
   const { by, name, explanation, signature, symptoms } = verdict;
   const brief = symptoms?.find((one) => one.explanation === explanation)?.brief;
-  // A shrunk test has few operations, and the replay of its fix must be able to pass.
+  // `minSuccesses` is dropped: a shrunk test has few operations, and must be able to pass once its
+  // bug is fixed.
   const { minSuccesses, ...unlimited } = spec;
   return {
     kind: 'dissent-repro',
@@ -155,15 +168,15 @@ export function reproOf(failed: Run, origin: Repro['origin']): Repro {
 }
 
 /**
- * The repro of a failed run before shrinking. Real processes never repeat exactly, but they get the
- * same requests and faults.
+ * Returns the repro of a failed run before shrinking. Its operations are scripted: real processes
+ * never repeat exactly, but they then get the same requests and faults.
  */
 export const unshrunkRepro = (run: Run): Repro =>
   reproOf({ ...run, spec: scripted(run) }, originOf(run));
 
 /**
- * The repro's test with the release of its Go server pinned. Without that, a real cluster would run
- * the installed one.
+ * Returns the repro's test with the release of its Go server pinned. Without that, a real cluster
+ * would run the installed release.
  */
 export function pinnedSpec({ spec, build }: Pick<Repro, 'spec' | 'build'>): Repro['spec'] {
   if (build?.version === undefined) return spec;
@@ -175,7 +188,8 @@ export const serializeRepro = (repro: Repro): string =>
   documentText({ ...repro, projectPaths: projectPathsOf(repro.spec) });
 
 /** The command that replays a repro file. */
-export const replayCommand = (path: string): string => `npx dissent replay ${shellWord(path)}`;
+export const replayCommand = (path: string): string =>
+  `npx dissent replay ${shellWord(shortPath(path))}`;
 
 /** Returns the command that shrinks a repro file. */
 export const shrinkLine = (path: string): string => `npx dissent shrink ${shellWord(path)}`;
@@ -194,7 +208,8 @@ export function readRepro(path: string, wanted = replayable): Repro {
   if (parsed.success) {
     const { formatVersion: _format, dissentVersion: _writer, ...repro } = parsed.data;
     const spec = withProjectFiles(path, repro.spec, repro.projectPaths);
-    // Another adapter of the same name may be registered, with other options.
+    // Defaults are applied only if the repro's own adapter is loaded. Another of the same name may
+    // be registered, with other options.
     const isLoaded = systems.get(spec.system)?.file === spec.systemFile;
     return { ...repro, spec: isLoaded ? withDefaults(spec, path) : spec };
   }
@@ -224,11 +239,12 @@ export function readSimulatedRepro(path: string): Repro {
 
 /**
  * Returns the repro's test for a real cluster: without simulator options, and with its release
- * pinned. Of an episode, only the faults and the operations remain.
+ * pinned. An episode is reduced to its faults and operations.
  */
 export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): Repro['spec'] {
   const { sim: _, inferred: __, episode, ...spec } = pinnedSpec(repro);
-  // A schedule can name only the initial members.
+  // Entries that name an episode's spare nodes are dropped, because a schedule can name only the
+  // initial members.
   const spares = (episode && spareNames(repro.spec)) ?? [];
   const namesSpare = (entry: object): boolean =>
     JSON.stringify(entry)

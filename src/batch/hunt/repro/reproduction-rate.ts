@@ -1,4 +1,8 @@
-/** How much a passing replay proves, given how often the repro failed when it was found. */
+/**
+ * Computes how much a passing replay proves, given how often the repro failed when it was found.
+ *
+ * A miss is a replay in which all runs pass although the bug remains.
+ */
 
 export interface Rate {
   readonly runs: number;
@@ -8,13 +12,13 @@ export interface Rate {
 /** The accepted probability that a replay passes although the bug remains. */
 const missAccepted = 0.05;
 
-/** Further attempts take too long for a default. */
+/** The most real runs of a replay by default. More would take too long. */
 const defaultAttemptsMax = 20;
 
 /**
- * The probability that this many runs all pass although nothing was fixed. A few runs say little
- * about the true rate, so this averages over its posterior from a uniform prior (a beta-binomial
- * distribution).
+ * Returns the probability that this many runs all pass although nothing was fixed. A few runs say
+ * little about the true rate, so this averages over its posterior from a uniform prior (a
+ * beta-binomial distribution).
  */
 export function missProbability({ runs, failed }: Rate, passes: number): number {
   let probability = 1;

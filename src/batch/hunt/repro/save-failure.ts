@@ -18,47 +18,60 @@ export interface SaveRequest {
   readonly signature: string;
   /** Called with the number of candidate runs so far. */
   readonly onRun: (runs: number) => void;
-  /** The time that the hunt's own budget leaves for shrinking from now on. Default: any. */
+  /** Returns the time that the hunt's budget still leaves for shrinking. Default: no limit. */
   readonly leftMs?: () => number;
+  /** The work that shrinking a simulated failure may take, within that time. Default: any. */
+  readonly workMs?: number | undefined;
 }
 
 /** A failure whose repro is on disk. */
 export interface SavedFailure {
   readonly unshrunk: HuntFailure;
-  /** Replaces the repro if its test also fails without faults. Call it first. */
+  /**
+   * Reruns the test without faults, and replaces the repro if it still fails. Call it before
+   * `verify` and `finish`.
+   */
   withoutFaults?(): Promise<HuntFailure | undefined>;
   /**
-   * Deletes the repro and rejects with Undecided if the failure does not repeat although it must.
+   * Checks that a simulated failure repeats. If it does not, this deletes the repro and rejects
+   * with Undecided.
    */
   verify(): Promise<unknown>;
   /**
-   * Shrinks the repro and writes its page. Never rejects because of the harness: `trouble` says
-   * what went wrong. It may verify the failure too, as above.
+   * Shrinks the repro and writes its page. A harness failure does not reject, but is described in
+   * `trouble`. Shrinking may also verify the failure, and then rejects as `verify` does.
    */
   finish(): Promise<HuntFailure>;
 }
 
 /** What `saveFailure` needs from a world to save, verify and shrink one failure. */
 export interface FailureSource {
-  /** The failure before shrinking. */
+  /** The repro before shrinking. */
   readonly original: Repro;
-  /** Its evidence, if that is known before its page is made. */
+  /** The failure's evidence, if that is known before its page is made. */
   readonly brief?: Omit<FailurePage, 'html'>;
-  /** With the new signatures of that run; undefined if the failure needs its faults. */
+  /**
+   * Reruns the test without faults, and resolves with the repro and the new signatures of that run.
+   * Resolves with undefined if the failure needs its faults.
+   */
   withoutFaults?(): Promise<{ readonly repro: Repro; readonly signatures: string[] } | undefined>;
-  /** `command` replays the original. */
+  /** Checks that the failure repeats. `command` is the command that replays the original repro. */
   verify?(command: string): Promise<unknown>;
   /**
-   * Resolves with undefined if shrinking was interrupted. `onSmaller` saves an intermediate result.
+   * Shrinks the repro, or resolves with undefined if it is interrupted. `onSmaller` saves an
+   * intermediate result.
    */
   shrink(onSmaller: (repro: Repro) => void): Promise<Repro | undefined>;
-  /** `command` replays the repro. Resolves with undefined if it was interrupted. */
+  /**
+   * Builds the repro's page, or resolves with undefined if it is interrupted. `command` is the
+   * command that replays the repro.
+   */
   explain?(repro: Repro, command: string): Promise<FailurePage | undefined>;
 }
 
 /**
- * Saves the original at once, so that it survives if the hunt is killed. `stemPath` is the path
- * without `.repro.json`.
+ * Saves the original repro at once, so that it survives if the hunt is killed, and returns the
+ * remaining steps. `stemPath` is the path without `.repro.json`.
  */
 export function saveFailure(stemPath: string, source: FailureSource): SavedFailure {
   const stem = basename(stemPath);
@@ -115,7 +128,11 @@ async function finish(
     ? replaceRepro(first, stem, repro)
     : { trouble: `${shrunk}: the failure is saved ${state}`, ...first };
   const shrinkSeconds = (performance.now() - startedMs) / 1000;
-  const explained = await writePage(kept, repro, source);
+  const explained = await writePage(kept, repro, source).catch((error: unknown) => {
+    // An earlier hunt's identical file must stay.
+    if (kept.path === first.path) withdrawIfUnrepeatable(kept, error);
+    throw error;
+  });
   const isSmaller =
     repro.spec.schedule.length < original.spec.schedule.length ||
     repro.operations < original.operations;
@@ -148,7 +165,10 @@ export const failureOf = (
   shrinkSeconds: 0,
 });
 
-/** Returns the path of the page and its summary, or why it could not be written. */
+/**
+ * Returns the path of the page and its summary, or why it could not be written. The run for the
+ * page also verifies a simulated stall, so this rejects with Undecided if that does not repeat.
+ */
 async function writePage(
   { path, trouble }: Kept,
   repro: Repro,
@@ -163,6 +183,8 @@ async function writePage(
     replaceFile(pageOf(path), html);
     return { page: pageOf(path), ...summary };
   } catch (error) {
+    const isUnverified = source.verify !== undefined && repro.failure.by === 'liveness';
+    if (isUnverified && error instanceof Undecided) throw error;
     if (!(error instanceof HarnessFailure || 'syscall' in Object(error))) throw error;
     const missing = `its report could not be written (${messageOf(error).replace(/\n.*/s, '')})`;
     return { ...brief, trouble: trouble === undefined ? missing : `${trouble}; ${missing}` };

@@ -1,6 +1,10 @@
 /**
- * The scenarios that a run of a program reached. Each must follow from the faults: an election that
- * a bug causes disappears with its fix, and so cannot be required of the fix.
+ * Detects which scenarios a run of a program reached: a snapshot, a failover or an election
+ * timeout. A scenario counts only if the faults explain it. An election that a bug causes
+ * disappears with its fix, so it must not become a precondition.
+ *
+ * A precondition is a scenario that all failing runs of a repro share. A later replay counts only
+ * the runs that reach it.
  */
 
 import { BadInput, Undecided } from '#packages/core/errors';
@@ -15,6 +19,7 @@ import { type Scenario, scenarios } from './preconditions.ts';
 
 export type Simulate = (spec: TestSpec) => Promise<SimulatedOutcome>;
 
+/** Returns the faults that took effect. */
 const installedIn = ({ history }: SimulatedOutcome): FaultWindow[] =>
   faultWindowsOf(history).filter(({ outcome }) => outcome.kind === 'installed');
 
@@ -22,13 +27,16 @@ const hasSnapshot = (run: SimulatedOutcome): boolean =>
   installedIn(run).length > 0 &&
   run.claims.some(({ kind, name }) => kind === 'scenario' && name === 'snapshot');
 
-/** These end a leadership however short they are. */
+/** The fault kinds that end a leadership, however briefly they last. */
 const crashes = ['kill', 'power-loss', 'damage'];
 
-/** A correct leader may survive any other kind of fault. */
+/** The fault kinds that explain a failover. A correct leader may survive any other kind. */
 const outages = [...crashes, 'partition', 'pause'];
 
-/** From each outage of a leader until the next election, if that outage explains it. */
+/**
+ * Returns the duration of each failover: from an outage of the leader until the election that it
+ * explains.
+ */
 function failoversNs(run: SimulatedOutcome): number[] {
   return installedIn(run).flatMap((fault) => {
     const { kind, leader = '', startNs, endNs } = fault;
@@ -40,15 +48,19 @@ function failoversNs(run: SimulatedOutcome): number[] {
 }
 
 /**
- * Whether all events of a run would also occur after a fix. Even in a run that passes, a bug may
- * have lost data that peers then repaired, or caused an election.
+ * Whether the run is free of effects of the bug, so that all its events would also occur after a
+ * fix. Passing is not enough: the bug may have lost data that peers then repaired, or caused an
+ * election.
  */
 export const isOrdinary = (run: SimulatedOutcome): boolean =>
   run.verdict.kind === 'passed' &&
   (run.elections ?? 0) <= failoversNs(run).length &&
   installedIn(run).every(({ kind }) => !['power-loss', 'damage', 'disk'].includes(kind));
 
-/** Few requests, for a system that elects only on demand. */
+/**
+ * Returns a test that isolates the leader for `forMs`. It sends a few requests, because some
+ * systems elect a leader only on demand.
+ */
 function isolationTest(like: TestSpec, forMs: number): TestSpec {
   const {
     operations: _script,
@@ -64,14 +76,17 @@ function isolationTest(like: TestSpec, forMs: number): TestSpec {
 /** Tells which scenarios the variations of one test have reached in one build of its program. */
 export class ScenarioObserver {
   readonly #spec: TestSpec;
-  /** By the duration of the isolation. */
+  /** The measured failover time, by the duration of the isolation in ms. */
   readonly #measuredNs = new Map<number, Promise<number>>();
 
   constructor(spec: TestSpec) {
     this.#spec = spec;
   }
 
-  /** Those of `wanted` that the run reached. It may `simulate` an isolation of the leader. */
+  /**
+   * Returns the scenarios in `wanted` that the run reached. It may call `simulate` to measure how
+   * long a failover takes.
+   */
   async reached(
     run: SimulatedOutcome,
     wanted: readonly string[],
@@ -89,13 +104,15 @@ export class ScenarioObserver {
   }
 
   /**
-   * A follower that times out may leave no trace, as with pre-votes. So this compares the faults
-   * with the time that the program needs to replace an isolated leader.
+   * Whether a fault of the run lasted longer than the election timeout. A follower that times out
+   * may leave no trace, as with pre-votes. So this compares the faults with the time that the
+   * program needs to replace an isolated leader.
    */
   async #outlastsTimeout(run: SimulatedOutcome, simulate: Simulate): Promise<boolean> {
     const longestNs = Math.max(0, ...installedIn(run).map(({ startNs, endNs }) => endNs - startNs));
     if (longestNs === 0) return false;
-    // Timeouts are random, mostly within a factor of two, and an election shows that one expired.
+    // An election shows that some timeout expired, so the bound is doubled: random timeouts mostly
+    // lie within a factor of two.
     const boundNs = longestNs * (run.elections ? 2 : 1);
     for (let forMs = 2000; ; forMs *= 4) {
       const failoverNs = await getOrCreate(this.#measuredNs, forMs, () =>

@@ -1,6 +1,6 @@
 /**
- * Where the goroutines or threads of a shrunk failure stall. That is usually the window of the
- * race.
+ * Reads from the nodes' logs where the goroutines or threads of a shrunk failure were delayed
+ * ("stalled"). That is usually the window of the race.
  */
 
 import type { NodeLog } from '#checkers/checker';
@@ -10,7 +10,7 @@ import { type Frame, programFrames } from '../../../sim/runtime/go/traces.ts';
 const sitesShown = 3;
 const framesShown = 5;
 
-/** Without the import path, which the frame's file name already has. */
+/** Strips the import path from a function's name, since the frame's file name already has it. */
 const shortName = (name: string): string => name.slice(name.lastIndexOf('/') + 1);
 
 function framesAfter(marker: string, line: string): Frame[] {
@@ -21,7 +21,7 @@ function framesAfter(marker: string, line: string): Frame[] {
   }));
 }
 
-/** The stalls that async nodes have logged, the latest first. */
+/** Describes the goroutine delays that async nodes have logged, the latest first. */
 export async function stallsIn(logs: ReadonlyMap<string, NodeLog>): Promise<readonly string[]> {
   const stalls: { readonly line: string; readonly text: string }[] = [];
   for (const [node, log] of logs) {
@@ -38,7 +38,10 @@ export async function stallsIn(logs: ReadonlyMap<string, NodeLog>): Promise<read
   return more > 0 ? [...texts.slice(0, sitesShown), `${more} more in the nodes' logs`] : texts;
 }
 
-/** Innermost frames first. Nodes log their sites only if few are left. */
+/**
+ * Returns the stack of each logged delay site, innermost frame first. Nodes log their sites only
+ * once shrinking has left few of them.
+ */
 export async function stallSitesIn(logs: Iterable<NodeLog>): Promise<readonly string[]> {
   const sites = new Set<string>();
   for (const log of logs) {

@@ -1,6 +1,6 @@
 /**
- * Tests that repeat the faults before a rare failure. A race that a fault seldom hits gets many
- * chances in one run.
+ * Amplifies a rare failure: builds tests that repeat the faults that preceded it. A race that a
+ * fault seldom hits then gets many chances in one run.
  */
 
 import type { Schedule } from '#nemesis/schedule/schedule';
@@ -9,15 +9,15 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Run } from '../runner.ts';
 import { inRounds } from './variations.ts';
 
-/** Faults that ended longer before the failure are not among its recent ones. */
+/** A fault is recent if it ended at most this long before the failure. */
 const recentMs = 3000;
-/** The workload before each round, in which the cluster recovers. */
+/** How long the workload runs before each round of faults, so that the cluster recovers. */
 const pauseMs = 1500;
 const roundsMin = 2;
 
 /**
- * The faults that took effect before the failure, with their actual start. One that hit the leader
- * by chance now targets it.
+ * Returns the faults that took effect before the failure, with their actual start times. A fault
+ * that happened to hit only the leader gets the target `leader`.
  */
 function precedingFaults({ spec, outcome }: Run, untilMs: number): Schedule {
   const windows = faultWindowsOf(outcome.history);
@@ -39,8 +39,8 @@ function precedingFaults({ spec, outcome }: Run, untilMs: number): Schedule {
 }
 
 /**
- * The generator replaces the script, since repeating that would repeat values that the checkers
- * need to be unique.
+ * Returns a test that repeats these faults in rounds. Its operations are generated, because
+ * repeating the script would repeat values that the checkers need to be unique.
  */
 function repeating(test: TestSpec, faults: Schedule, totalMs: number): TestSpec {
   const { operations: _, ...spec } = test;
@@ -59,7 +59,10 @@ function repeating(test: TestSpec, faults: Schedule, totalMs: number): TestSpec 
   return { ...repeated, time: repeated.time + pauseMs / 1000 };
 }
 
-/** Repetitions of the last fault, of the recent faults, and of all faults before the failure. */
+/**
+ * Returns up to three tests, which repeat the last fault, the recent faults, and all faults before
+ * the failure.
+ */
 export function amplifications(failed: Run, totalMs = 30_000): TestSpec[] {
   const { spec, outcome } = failed;
   const untilMs = Math.min(outcome.evidence?.untilMs ?? Infinity, spec.time * 1000);

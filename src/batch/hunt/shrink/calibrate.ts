@@ -1,7 +1,12 @@
 /**
- * Measures how often variations of a simulated test show its failure. The test and its
- * amplifications first race for a few failures (race.ts). The winner is then measured with
- * other seeds, because its rate in the race is biased upwards.
+ * Measures how often variations of a simulated repro show its failure. A variation is a similar
+ * test with another seed and timing, and this rate tells a replay how many of them must pass after
+ * a fix.
+ *
+ * The shrunk test and some larger (amplified) versions of it first compete for a few failures
+ * (race.ts). The winner is then measured with other seeds, because its rate in the race is biased
+ * upwards. A script is a test's list of written operations, and an episode is a test of stepped
+ * nodes that is a list of actions.
  */
 
 import { BadInput } from '#packages/core/errors';
@@ -36,20 +41,24 @@ import {
 } from './variations.ts';
 
 /**
- * Whether the test shows the failure; `inconclusive` if a replay would not count its run as a pass
- * either. Undefined once time is up.
+ * Runs a test, and resolves with whether it shows the failure. The result is `inconclusive` if a
+ * replay would not count the run as a pass either, and undefined once time is up.
  */
 export type Fails = (
   spec: TestSpec,
   upcoming: readonly TestSpec[],
 ) => Promise<boolean | 'inconclusive' | undefined>;
 
-/** Undefined once time is up. `upcoming` tests follow if this one passes. */
+/**
+ * Runs a test, or resolves with undefined once time is up. The `upcoming` tests follow if this one
+ * passes, and may be started in parallel.
+ */
 export type RunAhead = (
   spec: TestSpec,
   upcoming: readonly TestSpec[],
 ) => Promise<SimulatedOutcome | undefined>;
 
+/** Returns a `Fails` that runs tests with `run`, and looks for the repro's failure. */
 export const failsIn =
   (repro: Repro, run: RunAhead): Fails =>
   async (spec, upcoming) => {
@@ -60,17 +69,23 @@ export const failsIn =
     return isFullPass({ ...outcome, ...evidenceOf(repro, outcome) }) ? false : 'inconclusive';
   };
 
+/** A test that competes in the race: an amplified test, or `{}` for the repro's own. */
 export type Contender = Pick<Calibration, 'amplified'>;
 
-/** More would hardly lower the number of variations that a replay needs. */
+/**
+ * A calibration ends after this many failures. More would hardly lower the number of variations
+ * that a replay needs.
+ */
 export const failuresMeasured = 8;
 
 /**
- * The test as it is, and its former and repeated faults with its script and with the full workload.
+ * Returns the contenders of the race: the shrunk test itself, and larger tests that have its faults
+ * from before shrinking, or repetitions of its faults. Each larger test enters twice: with the full
+ * workload, and with the shrunk script.
  */
 export function contendersOf(smallest: Run, unshrunk: Amplified): Contender[] {
   const { spec } = smallest;
-  // A variation of an episode is a search already.
+  // An episode needs no amplification, because each of its variations is already a search.
   if (spec.episode) return [{}];
   const clients = Math.max(unshrunk.clients, spec.nodes);
   const larger = [
@@ -85,8 +100,10 @@ export function contendersOf(smallest: Run, unshrunk: Amplified): Contender[] {
 }
 
 /**
- * A rare timing can stand in for a partition, and shrinking then removes the faults that make the
- * failure likely. Other kinds stay out, because they lead to other bugs.
+ * Returns the fault kinds that larger tests may have. These are the shrunk test's, since other
+ * kinds lead to other bugs. If it has only slow links, the original partitions count too: a rare
+ * timing can stand in for a partition, and shrinking then removes the faults that make the failure
+ * likely.
  */
 function relevantKinds({ schedule }: TestSpec, unshrunk: Amplified): string[] {
   const entries = schedule.every(({ fault }) => fault.kind === 'slow-link')
@@ -96,31 +113,34 @@ function relevantKinds({ schedule }: TestSpec, unshrunk: Amplified): string[] {
 }
 
 /**
- * The faults and the load of the tests that a hunt generates with only this test's kinds of fault.
- * A hunt stops at its first failure, which may be one of the rarest ways to reach the bug.
+ * Returns a generator of further contenders, which have the faults and the load of a hunt's tests
+ * with only this test's kinds of fault. A hunt stops at its first failure, which may be one of the
+ * rarest ways to reach the bug.
  */
 export function generatorOf(
   spec: TestSpec,
   unshrunk: Amplified,
 ): ((seed: number) => Contender) | undefined {
   const nemesis = relevantKinds(spec, unshrunk);
-  // A built-in algorithm's faults must fit the options that are generated with them.
+  // A built-in algorithm gets no generator, because its faults must fit the options that are
+  // generated with them.
   if (nemesis.length === 0 || algorithmOf(spec.system) !== undefined || spec.episode)
     return undefined;
   const subject = {
     ...pickFields(spec, ['system', 'systemFile', 'systemOptions', 'workload', 'nodes']),
     ...withoutUndefined(pickFields(spec, ['workloadFile', 'faultFiles', 'regions'])),
-    // Large values at another rate could overload a correct server.
+    // With large values the request rate is kept, because another rate could overload a correct
+    // server.
     ...('valueSize' in spec.workloadOptions && { rate: spec.rate }),
     nemesis,
   };
   const { operations: _, ...parts } = partsOf(spec);
   return (seed) => {
-    // A large test would hold up the generator's turns.
-    let small = seed;
-    while (scaleOf(small) > 1) small += calibrationRunsMax + 1;
+    // Seeds of large tests are skipped, because their cost would leave the generator few runs.
+    let smallSeed = seed;
+    while (scaleOf(smallSeed) > 1) smallSeed += calibrationRunsMax + 1;
     try {
-      const { time, schedule, clients, rate, episode } = drawTest(subject, small);
+      const { time, schedule, clients, rate, episode } = drawTest(subject, smallSeed);
       return episode ? {} : { amplified: { ...parts, time, schedule, clients, rate } };
     } catch (error) {
       // An edited repro may have faults or a workload that no hunt would combine.
@@ -150,10 +170,12 @@ export async function* measured(
   }
 }
 
-/** Shortly before the first sign of a failure, if the run has one. */
+/**
+ * Returns the time just before the first sign of a failure, or before the end of a run without one.
+ */
 function healthyUntilMs({ verdict, evidence, ends, endNs }: SimulatedOutcome): number {
-  const stallNs = (verdict.kind === 'failed' && verdict.duringNs) || [];
-  const signsNs = [endNs, ...stallNs, ...ends.map(({ timeNs }) => timeNs)];
+  const livenessFailureNs = (verdict.kind === 'failed' && verdict.duringNs) || [];
+  const signsNs = [endNs, ...livenessFailureNs, ...ends.map(({ timeNs }) => timeNs)];
   return Math.min(evidence?.untilMs ?? Infinity, Math.min(...signsNs) / 1e6) - 1;
 }
 
@@ -164,8 +186,9 @@ function healthyUntilMs({ verdict, evidence, ends, endNs }: SimulatedOutcome): n
 const searchMargin = 2;
 
 /**
- * As `measured`, with the scenarios and events that the runs reached, which need `findsPoints`. A
- * built-in algorithm has none, because its repro fixes its thresholds and timeouts.
+ * Measures as `measured` does, and also records the scenarios and events that the runs reached.
+ * `run` must set the option `findsPoints`, which collects the events. Neither is recorded for a
+ * built-in algorithm, because its repro fixes its thresholds and timeouts.
  */
 export async function* calibrations(
   repro: Repro,
@@ -185,14 +208,16 @@ export async function* calibrations(
     if (outcome === undefined) return undefined;
     const hasFailed = showing(repro.failure.signature, outcome) !== undefined;
     if (hasFailed && groups.every(({ failed }) => failed === 0)) {
-      // If every variation fails, only this tells the program's routine from the bug's effects.
+      // A control run without faults tells the program's routine events from the bug's effects,
+      // even if every variation fails.
       const control = await simulate(faultlessTest(spec));
       events.add(control, healthyUntilMs(control));
     }
     if (hasFailed) mostEpisodes = Math.max(mostEpisodes, outcome.explored?.episodes ?? 0);
     if (hasFailed) events.addFailed(outcome);
     else events.add(outcome, isOrdinary(outcome) ? Infinity : 0);
-    // Long faults are incidental to a failure without an election.
+    // If a run failed without any election, its failure did not need a fault that outlasts the
+    // election timeout.
     const isIncidental = (one: Scenario) =>
       one === 'election-timeout' && hasFailed && !outcome.elections;
     const wanted = commonTo(groups, scenarios).filter((one) => !isIncidental(one));

@@ -1,34 +1,64 @@
 /**
- * Shrinks an episode by removing actions. The quick checks of the search judge most candidates,
- * because they are many times cheaper than a test. Only a test that fails replaces the repro.
+ * Shrinks an episode by removing actions. Most candidates get only the explorer's quick checks,
+ * which are many times cheaper than a full test. Only a candidate that also fails as a test
+ * replaces the repro.
+ *
+ * An episode is a test of stepped nodes that is a list of actions, any subsequence of which is
+ * legal. The explorer runs one without recording a history, and calls the check that it fails its
+ * suspicion. With `endsCalm`, it then heals all faults and checks for progress.
  */
 
-import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import { isDeepStrictEqual } from 'node:util';
 import { explorerFor, named } from '../../../run/loop/run-stepped.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { Action } from '../../../system-kind/episode.ts';
+import { type Action, digestOf } from '../../../system-kind/episode.ts';
 import { electionTimeoutOf } from '../generate/space.ts';
 import type { Run } from '../runner.ts';
-import { fewerActions, withoutEmptyPartitions } from './fewer-actions.ts';
+import { inputWorkMs } from '../work.ts';
+import { fewerActions } from './fewer-actions.ts';
+import { neededLosses } from './needed-losses.ts';
+
+/** Charges work to a budget. */
+type Spend = ((workMs: number) => void) | undefined;
+
+/** The budget of the quick checks. */
+interface QuickBudget {
+  readonly isOver: () => boolean;
+  readonly spend: Spend;
+}
 
 export interface EpisodeShrinking {
-  /** The last run for which `fails` held. */
+  /** Returns the smallest failing run so far, which is the last one for which `fails` held. */
   readonly smallest: () => Run;
   readonly fails: (test: TestSpec) => Promise<boolean>;
   readonly isOver: () => boolean;
   /**
-   * Holds earlier, because what the quick checks have removed is lost unless a test confirms it.
+   * Whether the time for quick checks is over. It ends before `isOver`, because what they have
+   * removed is lost unless a test confirms it.
    */
   readonly isQuickOver: () => boolean;
+  /** Called with the work of the quick checks. */
+  readonly spend?: Spend;
 }
 
-/** A stall is known only after a long calm phase. */
+const chargingExplorer = (spec: TestSpec, spend: Spend) =>
+  explorerFor(spec, (inputs) => spend?.(inputWorkMs * inputs));
+
+/**
+ * The most candidates to try: `quick` with quick checks, `calm` with quick checks that end in a
+ * fault-free phase, and `tests` as full tests. `calm` is lower than `quick`, because a liveness
+ * failure shows only after a long fault-free phase.
+ */
 const replaysMax = { quick: 1500, calm: 300, tests: 200 };
 
+/** How many episodes `withOneKind` searches for each kind of fault. */
 const episodesPerKind = 20;
 
-/** Each of these searches is one batch of an async node in Go. */
-const anew = { searches: 3, episodes: 192, actionsMin: 300 };
+/**
+ * The limits of the search for a shorter episode, which runs only while the episode has at least
+ * `actionsMin` actions. `episodes` is the number that an async node in Go runs in one batch.
+ */
+const shorterSearch = { searches: 3, episodes: 192, actionsMin: 300 };
 
 const actionsOf = ({ spec }: Pick<Run, 'spec'>): readonly Action[] => spec.episode?.actions ?? [];
 
@@ -37,29 +67,41 @@ const withActions = ({ spec }: Pick<Run, 'spec'>, actions: readonly Action[]): T
   episode: spec.episode && { ...spec.episode, actions },
 });
 
-function limited(most: number, isOver: () => boolean): () => boolean {
+/** Returns an `isOver` that also holds once it has been called more than `most` times. */
+function withCallLimit(most: number, isOver: () => boolean): () => boolean {
   let left = most;
   return () => --left < 0 || isOver();
 }
 
-/** Ever shorter lists of actions, all of which seem to fail in the same way. */
+/**
+ * The result of quick shrinking: ever shorter lists of actions, all of which seem to fail in the
+ * same way.
+ */
 interface Shrunk {
-  /** With their `suspicion`. */
+  /** The test, with the quick check that failed as its episode's `suspicion`. */
   readonly spec: TestSpec;
   readonly lists: readonly (readonly Action[])[];
 }
 
-/** Undefined if the test seems to pass, or the program has no explorer. */
-async function shrinkQuickly(spec: TestSpec, isOver: () => boolean): Promise<Shrunk | undefined> {
-  using runner = spec.episode && (await explorerFor(spec))?.quickRunner(named(spec), spec.episode);
+/**
+ * Shrinks an episode with quick checks alone. Resolves with undefined if it seems to pass, or if
+ * the program has no explorer.
+ */
+async function shrinkQuickly(
+  spec: TestSpec,
+  { isOver, spend }: QuickBudget,
+): Promise<Shrunk | undefined> {
+  using runner =
+    spec.episode && (await chargingExplorer(spec, spend))?.quickRunner(named(spec), spec.episode);
   const first = await runner?.run(actionsOf({ spec }), { endsCalm: true });
   if (runner === undefined || first === undefined) return undefined;
-  // The actions of a calm phase have become a part of the list, unless it stalled.
+  // The first run has added the actions of its fault-free phase to the list. So candidates need
+  // that phase only if the failure is a liveness failure in that phase.
   const endsCalm = (await runner.run(first.actions, { endsCalm: false })) === undefined;
   const lists = [first.actions];
   await fewerActions(first.actions, {
     timeoutMs: electionTimeoutOf(spec),
-    isOver: limited(endsCalm ? replaysMax.calm : replaysMax.quick, isOver),
+    isOver: withCallLimit(endsCalm ? replaysMax.calm : replaysMax.quick, isOver),
     async run(actions) {
       const result = await runner.run(actions, { endsCalm });
       if (result?.name !== first.name) return undefined;
@@ -67,100 +109,146 @@ async function shrinkQuickly(spec: TestSpec, isOver: () => boolean): Promise<Shr
       return result.actions;
     },
   });
-  const shortest = withoutEmptyPartitions(lists.at(-1) ?? []);
   const episode = spec.episode && { ...spec.episode, suspicion: first.name };
-  return { spec: { ...spec, episode }, lists: [...lists, shortest] };
+  return { spec: { ...spec, episode }, lists };
 }
 
 /**
- * Searches for a shorter episode with the same failure. Where goroutines stall, removing an action
- * moves all later stalls, so hardly any can be removed.
+ * Searches for a shorter episode with the same failure. This is for tests with goroutine delays:
+ * removing an action moves all later delays, so hardly any action can be removed.
  */
-async function foundAnew(spec: TestSpec, isOver: () => boolean): Promise<TestSpec> {
-  const explorer = spec.sim?.goroutines?.stalls ? await explorerFor(spec) : undefined;
+async function searchShorter(spec: TestSpec, { isOver, spend }: QuickBudget): Promise<TestSpec> {
+  const explorer = spec.sim?.goroutines?.stalls ? await chargingExplorer(spec, spend) : undefined;
   if (spec.episode?.suspicion === undefined || explorer === undefined) return spec;
-  const { actions: _actions, profile: _profile, ...own } = spec.episode;
-  const search = { episodes: anew.episodes, only: true } as const;
+  const { actions: _actions, profile: _profile, ...settings } = spec.episode;
+  const search = { episodes: shorterSearch.episodes, only: true } as const;
   let shortest = spec;
-  for (let i = 1; i <= anew.searches; i += 1) {
+  for (let i = 1; i <= shorterSearch.searches; i += 1) {
     const { length } = actionsOf({ spec: shortest });
-    if (length < anew.actionsMin || isOver()) break;
-    const { found } = await explorer.search(named(spec), { ...own, seed: own.seed + i, search });
-    const other = { ...spec, episode: { ...own, ...found } };
+    if (length < shorterSearch.actionsMin || isOver()) break;
+    const { found } = await explorer.search(named(spec), {
+      ...settings,
+      seed: settings.seed + i,
+      search,
+    });
+    const other = { ...spec, episode: { ...settings, ...found } };
     if (found && actionsOf({ spec: other }).length < length) shortest = other;
   }
   return shortest;
 }
 
-const faultsOf = ({ lists }: Shrunk): string[] =>
+const faultKindsOf = ({ lists }: Shrunk): string[] =>
   (lists.at(-1) ?? []).flatMap((action) => (action.do === 'inject' ? action.fault.kind : []));
 
 /**
  * Searches for the same failure with a single kind of fault. Removing actions cannot show that a
  * fault is incidental, such as a crash that only decided whose election timer fired first.
  */
-async function withOneKind(shrunk: Shrunk, isOver: () => boolean): Promise<Shrunk | undefined> {
+async function withOneKind(shrunk: Shrunk, budget: QuickBudget): Promise<Shrunk | undefined> {
+  const { isOver, spend } = budget;
   const { spec } = shrunk;
-  const kinds = new Set(faultsOf(shrunk));
-  const explorer = await explorerFor(spec);
+  // Partitions are tried too, although shrinking has removed them: the failure may need the
+  // messages that they lost.
+  const losses = spec.episode?.faults.filter((kind) => kind === 'partition') ?? [];
+  const kinds = new Set([...losses, ...faultKindsOf(shrunk)]);
+  const explorer = await chargingExplorer(spec, spend);
   if (spec.episode === undefined || explorer === undefined || kinds.size < 2) return undefined;
-  const { actions: _actions, profile: _profile, ...own } = spec.episode;
-  const operations = own.faults.filter((kind) => ['membership', 'transfer'].includes(kind));
+  const { actions: _actions, profile: _profile, ...settings } = spec.episode;
+  const operations = settings.faults.filter((kind) => ['membership', 'transfer'].includes(kind));
   for (const kind of kinds) {
     if (isOver()) return undefined;
-    const episode = { ...own, faults: [kind, ...operations] };
+    const episode = { ...settings, faults: [kind, ...operations] };
     const search = { episodes: episodesPerKind, only: true } as const;
     const { found } = await explorer.search(named({ ...spec, episode }), { ...episode, search });
     const other =
-      found && (await shrinkQuickly({ ...spec, episode: { ...episode, ...found } }, isOver));
-    if (other && faultsOf(other).length <= faultsOf(shrunk).length) return other;
+      found && (await shrinkQuickly({ ...spec, episode: { ...episode, ...found } }, budget));
+    if (other && faultKindsOf(other).length <= faultKindsOf(shrunk).length) return other;
   }
   return undefined;
 }
 
 /**
- * Removes the partitions that blocked no message. The others stay although the failure does not
- * need them, because they tell a reader why messages were lost.
+ * Removes the faults that the quick checks have left, because their time ran out or they name the
+ * failure differently. A report may blame any fault that remains, so each is tried in a full test.
  */
-async function removeIdlePartitions({ smallest, fails }: EpisodeShrinking): Promise<void> {
-  const run = smallest();
-  const windows = faultWindowsOf(run.outcome.history).filter(({ kind }) => kind === 'partition');
-  const idle = actionsOf(run)
-    .filter((action) => action.do === 'inject' && action.fault.kind === 'partition')
-    .filter((_, i) => windows[i]?.observation?.kind === 'missed');
-  if (idle.length > 0)
-    await fails(
+async function removeFaults({ smallest, fails }: EpisodeShrinking): Promise<void> {
+  const faults = () => actionsOf(smallest()).filter((one) => one.do === 'inject');
+  const failsWithout = (removed: readonly Action[]): Promise<boolean> =>
+    fails(
       withActions(
-        run,
-        actionsOf(run).filter((one) => !idle.includes(one)),
+        smallest(),
+        actionsOf(smallest()).filter((one) => !removed.some(({ id }) => id === one.id)),
       ),
     );
+  // The actions omit the deliveries that a partition blocked, so the execution stays the same
+  // without it.
+  const partitions = faults().filter(({ fault }) => fault.kind === 'partition');
+  if (partitions.length > 1) await failsWithout(partitions);
+  for (let before = Infinity; faults().length < before; ) {
+    before = faults().length;
+    for (const fault of faults().toReversed()) await failsWithout([fault]);
+  }
 }
 
+/**
+ * Returns the test with the links whose losses its failure needs. It is unchanged if the quick
+ * checks cannot tell, or if their time runs out.
+ */
+export async function withNeededLosses(
+  spec: TestSpec,
+  isOver: () => boolean,
+  spend?: Spend,
+): Promise<TestSpec> {
+  const { episode } = spec;
+  if (episode?.actions === undefined || episode.links === 'reliable' || isOver()) return spec;
+  const { actions } = episode;
+  const test = named(spec);
+  using runner = (await chargingExplorer(spec, spend))?.quickRunner(test, episode);
+  const early = await runner?.run(actions, { endsCalm: false });
+  const endsCalm = early === undefined;
+  const first = early ?? (await runner?.run(actions, { endsCalm }));
+  if (runner === undefined || first === undefined) return spec;
+  const links = await neededLosses(
+    [...test.nodes, ...(test.spares ?? [])],
+    async (lossless) => (await runner.run(actions, { endsCalm, lossless }))?.name === first.name,
+    isOver,
+  );
+  const found = links && { digest: digestOf(episode), links };
+  if (found === undefined || isDeepStrictEqual(found, episode.neededLosses)) return spec;
+  return { ...spec, episode: { ...episode, neededLosses: found } };
+}
+
+/**
+ * Shrinks with quick checks, confirms the result with a full test, and then removes further faults
+ * and the final checks.
+ */
 export async function shrinkEpisode(shrinking: EpisodeShrinking): Promise<void> {
-  const { smallest, fails, isOver, isQuickOver } = shrinking;
-  const shrunk = await shrinkQuickly(await foundAnew(smallest().spec, isQuickOver), isQuickOver);
-  const simpler = shrunk && (await withOneKind(shrunk, isQuickOver));
+  const { smallest, fails, isOver, isQuickOver, spend } = shrinking;
+  const quick = { isOver: isQuickOver, spend };
+  const shrunk = await shrinkQuickly(await searchShorter(smallest().spec, quick), quick);
+  const simpler = shrunk && (await withOneKind(shrunk, quick));
   const lists = shrunk?.lists ?? [];
   const isSimpler =
     simpler !== undefined && (await fails(withActions(simpler, simpler.lists.at(-1) ?? [])));
-  // The final phase of a test differs from a calm phase, so the shortest list may pass.
-  let back = 1;
+  // The final phase of a test differs from the explorer's fault-free phase, so the shortest list
+  // may pass. Longer ones are then tried, at growing distances.
+  let fromEnd = 1;
   while (
     !isSimpler &&
-    back <= lists.length &&
-    !(await fails(withActions(shrunk ?? smallest(), lists.at(-back) ?? [])))
+    fromEnd <= lists.length &&
+    !(await fails(withActions(shrunk ?? smallest(), lists.at(-fromEnd) ?? [])))
   )
-    back = back === 1 ? 2 : 3 * back;
-  if (back > 2 || lists.length === 0) {
+    fromEnd = fromEnd === 1 ? 2 : 3 * fromEnd;
+  // If no short list was confirmed, remove actions with full tests instead.
+  if (fromEnd > 2 || lists.length === 0) {
     await fewerActions(actionsOf(smallest()), {
       timeoutMs: electionTimeoutOf(smallest().spec),
-      isOver: limited(replaysMax.tests, isOver),
+      isOver: withCallLimit(replaysMax.tests, isOver),
       run: async (actions) =>
         (await fails(withActions(smallest(), actions))) ? actionsOf(smallest()) : undefined,
     });
   }
-  await removeIdlePartitions(shrinking);
+  await removeFaults(shrinking);
   const { finalChecks, ...plain } = smallest().spec;
   if (finalChecks?.length) await fails(plain);
 }

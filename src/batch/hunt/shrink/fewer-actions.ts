@@ -1,20 +1,27 @@
-/** Delta debugging for the actions of an episode, any subsequence of which is legal. */
+/**
+ * Delta debugging for an episode, which is a test of stepped nodes that is a list of actions, such
+ * as "deliver this message". Impossible actions are skipped, so any subsequence is legal.
+ */
 
 import type { Action } from '../../../system-kind/episode.ts';
 
 export interface Trials {
-  /** If these actions still fail, resolves with those that were executed until then. */
+  /**
+   * Runs these actions. If they still fail, it resolves with those that were executed until the
+   * failure.
+   */
   run(actions: readonly Action[]): Promise<readonly Action[] | undefined>;
-  /** Called once before each run. */
+  /** Whether shrinking must stop. It is called once before each run. */
   isOver(): boolean;
-  /** Of elections. No more time passes at once. */
+  /** The election timeout. Actions that advance the time are merged only up to this length. */
   readonly timeoutMs: number;
 }
 
 type Selects = (action: Action, index: number) => boolean;
 
 /**
- * Actions that are often irrelevant together: a kind of fault or of operation, or all at a node.
+ * Returns groups of actions that are often irrelevant together, such as all faults of one kind, all
+ * requests for one key, or all deliveries to one node or of one message type (`shape`).
  */
 function groupsOf(actions: readonly Action[]): Selects[] {
   const namesOf = (action: Action): string[] => {
@@ -22,7 +29,7 @@ function groupsOf(actions: readonly Action[]): Selects[] {
     if (action.do === 'operate') return ['operate', action.f];
     if (action.do === 'invoke') return ['invoke', `key ${action.op.key}`, `f ${action.op.f}`];
     if (action.do === 'disturb') return ['disturb'];
-    // A failure's evidence says whether any of these is left.
+    // Late deliveries form a group, because a failure's evidence says whether any is left.
     if (action.do === 'deliver' && action.late) return ['late'];
     return action.do === 'deliver' ? [`node ${action.node}`, `shape ${action.shape}`] : [];
   };
@@ -30,12 +37,14 @@ function groupsOf(actions: readonly Action[]): Selects[] {
   return [...names].map((name) => (action) => namesOf(action).includes(name));
 }
 
-function merged(actions: readonly Action[], mostMs: number): Action[] {
+/** Merges consecutive actions that advance the time, into steps of at most `mostMs`. */
+function withTimeStepsMerged(actions: readonly Action[], mostMs: number): Action[] {
   const all: Action[] = [];
   for (const action of actions) {
     const last = all.at(-1);
-    const ms =
-      last?.do === 'time' && action.do === 'time' && !last.holds ? last.ms + action.ms : Infinity;
+    // An action with `holds` delays a write, which merging would lose.
+    const canMerge = last?.do === 'time' && action.do === 'time' && !last.holds;
+    const ms = canMerge ? last.ms + action.ms : Infinity;
     if (ms <= mostMs) all[all.length - 1] = { ...action, do: 'time', ms };
     else all.push(action);
   }
@@ -61,33 +70,28 @@ class Shrinker {
     return true;
   }
 
-  /**
-   * Partitions stay: without their messages, none would be needed, and none would explain the loss.
-   */
   remove(selects: Selects): Promise<boolean> {
-    const kept = new Set(
-      this.best.flatMap((one) =>
-        one.do === 'inject' && one.fault.kind === 'partition' ? one.id : [],
-      ),
-    );
-    const stays = (one: Action): boolean => kept.has(one.do === 'heal' ? one.of : one.id);
-    return this.attempt(this.best.filter((one, i) => stays(one) || !selects(one, i)));
+    return this.attempt(this.best.filter((one, i) => !selects(one, i)));
   }
 
-  /** From the end, because a later action is less likely to have caused another. */
+  /**
+   * Removes chunks of this size, beginning at the end, because a later action is less likely to
+   * have caused another.
+   */
   async removeChunks(size: number): Promise<void> {
     for (let end = this.best.length; end > 0 && !this.isOver; end -= size) {
-      const isIn = (i: number): boolean => i >= end - size && i < end;
-      // Timeouts and restarts depend on these, so a chunk may have to keep them.
-      const isPacing = (one: Action): boolean => one.do === 'time' || one.do === 'heal';
-      const hasPacing = this.best.some((one, i) => isIn(i) && isPacing(one));
-      if (!(await this.remove((_, i) => isIn(i))) && hasPacing)
-        await this.remove((one, i) => isIn(i) && !isPacing(one));
+      const isInChunk = (i: number): boolean => i >= end - size && i < end;
+      // Timeouts and restarts depend on the passing of time and on heals, so a chunk is also tried
+      // without removing those.
+      const isTimeOrHeal = (one: Action): boolean => one.do === 'time' || one.do === 'heal';
+      const hasTimeOrHeal = this.best.some((one, i) => isInChunk(i) && isTimeOrHeal(one));
+      if (!(await this.remove((_, i) => isInChunk(i))) && hasTimeOrHeal)
+        await this.remove((one, i) => isInChunk(i) && !isTimeOrHeal(one));
     }
   }
 }
 
-/** Removes actions until no single one can go, or the trials are over. */
+/** Removes actions until no single one can be removed, or the trials are over. */
 export async function fewerActions(actions: readonly Action[], trials: Trials): Promise<void> {
   const shrinker = new Shrinker(actions, trials);
   for (let before = Infinity; shrinker.best.length < before && !shrinker.isOver; ) {
@@ -95,22 +99,7 @@ export async function fewerActions(actions: readonly Action[], trials: Trials): 
     for (const group of groupsOf(shrinker.best)) await shrinker.remove(group);
     for (let size = shrinker.best.length >> 1; size >= 1; size >>= 1) {
       await shrinker.removeChunks(size);
-      await shrinker.attempt(merged(shrinker.best, trials.timeoutMs));
+      await shrinker.attempt(withTimeStepsMerged(shrinker.best, trials.timeoutMs));
     }
   }
-}
-
-/**
- * Removes the partitions that enclose only other faults. They explain no lost message.
- */
-export function withoutEmptyPartitions(actions: readonly Action[]): readonly Action[] {
-  const isFault = (one: Action): boolean => one.do === 'inject' || one.do === 'heal';
-  const empty = new Set(
-    actions.flatMap((one, i) => {
-      if (one.do !== 'inject' || one.fault.kind !== 'partition') return [];
-      const healAt = actions.findIndex((other) => other.do === 'heal' && other.of === one.id);
-      return healAt > i && actions.slice(i, healAt).every(isFault) ? one.id : [];
-    }),
-  );
-  return actions.filter((one) => !empty.has(one.do === 'heal' ? one.of : one.id));
 }

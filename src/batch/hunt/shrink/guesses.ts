@@ -1,6 +1,8 @@
 /**
- * First candidates for a shrinker whose runs are costly: large cuts that the witness or the
- * schedule suggests.
+ * Proposes the first candidates for a shrinker whose runs are costly: large cuts that the schedule
+ * or the witness suggests. The witness is the set of operations that prove an anomaly.
+ *
+ * A `ScriptedTest` has a written list of operations, so that single ones can be removed.
  */
 
 import type { History } from '#packages/core/history/operation';
@@ -8,32 +10,33 @@ import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { Evidence } from '../../../run/outcome.ts';
 import type { ScriptedTest } from './shrink.ts';
 
-/** Time for the response to the last operation of the witness. */
-const afterwardsMs = 200;
+/** The time that is left for the response to the last operation of the witness. */
+const responseMs = 200;
 
-/** Most failures show within this time of their cause. */
-const nearMs = 3000;
+/** Most failures show within this time of their cause, so a guess keeps only that much. */
+const keptMs = 3000;
 
 /**
- * Tests that also fail if only the last seconds before the witness, or only its key, matter. The
- * smallest comes first.
+ * Returns tests that are cut down to the last seconds before the witness, to the witness's key, or
+ * to both. The smallest comes first.
  */
 export function guesses(test: ScriptedTest, evidence: Evidence | undefined): ScriptedTest[] {
   if (evidence === undefined) return [];
   const { key } = evidence;
   // Final operations only reveal what happened during the workload.
-  const endMs = Math.min(evidence.untilMs + afterwardsMs, test.time * 1000);
+  const endMs = Math.min(evidence.untilMs + responseMs, test.time * 1000);
   const sooner = endMs < test.time * 1000 ? until(test, endMs) : test;
-  const bases = endMs > 1.5 * nearMs ? [without(sooner, 0, endMs - nearMs), sooner] : [sooner];
+  const bases = endMs > 1.5 * keptMs ? [without(sooner, 0, endMs - keptMs), sooner] : [sooner];
   return bases
     .flatMap((base) => [...(key === undefined ? [] : [ofKey(base, key)]), base])
     .filter((one) => one.time < test.time || one.operations.length < test.operations.length);
 }
 
 /**
- * The test without the faults that had not taken effect when its failure showed. The random choices
- * of a fault depend on its index, so only the second candidate is sure to repeat the execution.
- * Both continue for `slackMs`, because with another seed the failure may show later.
+ * Returns up to two tests without the faults that had not taken effect when the failure showed. The
+ * first drops all of those. The second drops only the trailing ones, and is sure to repeat the
+ * execution, because the random choices of a fault depend on its index. Both continue for
+ * `slackMs`, because with another seed the failure may show later.
  */
 export function trimmed(
   test: ScriptedTest,
@@ -55,10 +58,10 @@ export function trimmed(
     .map((schedule) => until({ ...test, schedule, ...(isEarly && { finalChecks: [] }) }, endMs));
 }
 
-/** Smaller values cost no less. */
+/** Values are not reduced below this size, since smaller ones cost no less. */
 const cheapValueBytes = 1024;
 
-/** The test without padded values, and with values of an eighth of the size. */
+/** Returns the test without padded values, and the test with values of an eighth of the size. */
 export function withSmallerValues(test: ScriptedTest): ScriptedTest[] {
   const { valueSize, paddedShare: _, ...unpadded } = test.workloadOptions;
   // A custom workload may give these options another meaning.
@@ -94,6 +97,7 @@ export function without(test: ScriptedTest, fromMs: number, untilMs: number): Sc
   return until({ ...test, schedule, operations }, Math.round(moved(test.time * 1000)));
 }
 
+/** Returns the test with only the operations on this key. */
 export const ofKey = (test: ScriptedTest, key: string | number): ScriptedTest => ({
   ...test,
   operations: test.operations.filter((one) => one.key === key),

@@ -1,14 +1,15 @@
 /**
- * Parallel runs for a sequential search. Idle workers run the tests that come next if the current
- * one passes, as most do, so the result does not depend on the number of workers.
+ * Parallelizes a sequential search by speculation. Idle workers run the tests that come next if the
+ * current one passes, as most do. The search takes the results in order, so its outcome does not
+ * depend on the number of workers.
  */
 
 import type { TestSpec } from '../../../run/spec/spec.ts';
 
-/** Tests further ahead are seldom reached. */
+/** The most tests to look ahead. Those further ahead are seldom reached. */
 const aheadMax = 32;
 
-/** Each element, with those that follow it. */
+/** Yields each element together with those that follow it. */
 export function* withUpcoming<T>(items: Iterable<T>): Generator<readonly [T, readonly T[]]> {
   const window: T[] = [];
   for (const item of items) {
@@ -28,7 +29,9 @@ export class Lookahead<Result> {
     this.#workers = workers;
   }
 
-  /** Runs the test, unless that has begun, and gives `upcoming` tests to the other workers. */
+  /**
+   * Runs the test, unless it has already started, and gives `upcoming` tests to the other workers.
+   */
   run(spec: TestSpec, upcoming: readonly TestSpec[] = []): Promise<Result> {
     const tests = [spec, ...upcoming.slice(0, this.#workers - 1)];
     const wanted = new Map(tests.map((one) => [JSON.stringify(one), one]));
@@ -40,7 +43,7 @@ export class Lookahead<Result> {
       const result = this.#run(test).finally(() => {
         this.#running -= 1;
       });
-      // It may never be awaited.
+      // A speculative run may never be awaited, so its rejection must not go unhandled.
       result.catch(() => undefined);
       this.#started.set(key, result);
     }

@@ -1,11 +1,15 @@
-/** The simulations of a shrinker whose search runs in the main thread. */
+/**
+ * Runs the smaller tests that a shrinker tries in worker threads, while its search stays in the
+ * main thread. Idle workers run the upcoming tests in advance.
+ */
 
 import type { FoundBy } from '../../../run/analyze/verdict.ts';
 import type { SimulatedOutcome } from '../../../run/outcome.ts';
+import { type BudgetClock, budgetClock } from '../../budget-clock.ts';
 import type { Workers } from '../../worker/workers.ts';
-import type { KnownFailure } from '../known/match.ts';
 import { inconclusive, type SimulatedOptions } from '../run-simulated.ts';
 import type { Run } from '../runner.ts';
+import { charged } from '../work.ts';
 import { Lookahead } from './lookahead.ts';
 import type { Candidates } from './shrink-failure.ts';
 import { candidatesOf } from './shrink-simulated.ts';
@@ -19,15 +23,21 @@ export const pooledRunner = (
     workers.count,
   );
 
+/**
+ * Returns the candidates of a failure. `clock` is charged only for the runs that the search awaits,
+ * so that their work does not depend on the number of workers.
+ */
 export const pooledCandidates = (
   failed: Run<SimulatedOutcome>,
   by: FoundBy,
   workers: Workers,
-  knownFailures: readonly KnownFailure[],
+  given: SimulatedOptions,
+  clock: BudgetClock = budgetClock(),
 ): Candidates<SimulatedOutcome> => ({
   ...candidatesOf(failed.spec.system, failed.outcome, by, (options) => {
-    const ahead = pooledRunner(workers, { ...options, knownFailures });
-    return (spec, _signal, upcoming) => ahead.run(spec, upcoming);
+    const ahead = pooledRunner(workers, { ...options, ...given });
+    return async (spec, _signal, upcoming) => charged(clock, spec, await ahead.run(spec, upcoming));
   }),
-  record: (spec, traceHash) => workers.call('recordSimulated', spec, traceHash),
+  record: async (spec, traceHash) =>
+    charged(clock, spec, await workers.call('recordSimulated', spec, traceHash)),
 });

@@ -1,7 +1,8 @@
 /**
- * Finds the test that shows a failure most often for its cost, in either world. Each run goes to
- * the contender with the highest estimate of failures per cost. While none is strong, generated
- * tests get one run each, and those that fail join the race.
+ * Finds the test that shows a failure most often for its cost, in either world. The competing tests
+ * are called contenders. Each run goes to the contender with the highest estimate of failures per
+ * cost, as in a multi-armed bandit. While none fails often, newly generated tests get one run each,
+ * and those that fail join the race.
  */
 
 import { pickFields } from '#packages/core/fields';
@@ -13,7 +14,7 @@ import { withUpcoming } from './lookahead.ts';
 import { type Varied, variationOf } from './variations.ts';
 
 export interface RaceOptions<C> {
-  /** The runs of earlier commands, whose seeds this race avoids. */
+  /** The number of runs of earlier commands, whose seeds this race avoids. */
   readonly tried?: number;
   /** Generates a further contender from a seed. */
   readonly generate?: ((seed: number) => C) | undefined;
@@ -22,29 +23,40 @@ export interface RaceOptions<C> {
 /** The test for a numbered run of a contender. */
 type TestOf<C> = (contender: C, number: number) => TestSpec;
 
+/** The standing of one contender, or of the generator of new contenders. */
 interface Entry<C> {
-  /** The entry of the generator has another contender for each run. */
+  /**
+   * Returns the contender for a run. It is always the same, except in the entry of the generator.
+   */
   readonly contenderFor: (number: number) => C;
   readonly isGenerator?: true;
-  /** Failures that it is credited with. They earn it runs, but cannot make it win. */
+  /**
+   * The failures with which the entry is credited in advance. They earn it runs, but cannot make it
+   * win.
+   */
   prior: number;
   runs: number;
   failed: number;
+  /** The total cost of the runs, in the units of `runCost`. */
   spent: number;
 }
 
+/** The initial `prior` of a given contender, of the generator and of a generated contender. */
 const priors = { given: 0.25, generator: 1.5, generated: 0.5 };
 
-/** This many failures win at once if they took at most this many runs. */
-const strong = { failed: 3, runs: 9 };
+/** A contender wins at once if it has this many failures within this many runs. */
+const earlyWin = { failed: 3, runs: 9 };
 
-/** This many win in any case. */
+/** A contender with this many failures wins, however many runs they took. */
 const failuresMax = 5;
 
-/** Lets the given contenders run about twice each first. */
+/** The generator's initial cost, which lets the given contenders run about twice each first. */
 const generatorHandicap = 25 * fixedCost;
 
-/** In runs. A test with many inconclusive runs would leave the replay of a fix inconclusive. */
+/**
+ * The penalty for an inconclusive run, in runs. A test with many of them would leave the replay of
+ * a fix inconclusive.
+ */
 const inconclusiveCost = 10;
 
 const entryOf = <C>(contender: C, prior: number): Entry<C> => ({
@@ -55,10 +67,11 @@ const entryOf = <C>(contender: C, prior: number): Entry<C> => ({
   spent: 0,
 });
 
-/** The runs that follow as long as all pass. */
-function* heats<C>(testOf: TestOf<C>, entries: readonly Entry<C>[], tried: number) {
+/** Yields the runs of the race in order, assuming that all of them pass. */
+function* plannedRuns<C>(testOf: TestOf<C>, entries: readonly Entry<C>[], tried: number) {
   const next = (entry: Entry<C>, runs: number, before: number) => {
-    // A generated test must not repeat the run for which it was chosen.
+    // Each entry has its own range of numbers, so that a generated test does not repeat the run for
+    // which it was chosen.
     const number = calibrationRunsMax * (1 + entries.indexOf(entry)) + tried + runs;
     const contender = entry.contenderFor(number);
     const test = testOf(contender, number);
@@ -68,13 +81,16 @@ function* heats<C>(testOf: TestOf<C>, entries: readonly Entry<C>[], tried: numbe
   };
   const queue = entries.map((entry) => next(entry, entry.runs + 1, entry.spent));
   for (;;) {
-    const heat = queue.reduce((a, b) => (b.estimate > a.estimate ? b : a));
-    yield heat;
-    queue[queue.indexOf(heat)] = next(heat.entry, heat.runs + 1, heat.spent);
+    const planned = queue.reduce((a, b) => (b.estimate > a.estimate ? b : a));
+    yield planned;
+    queue[queue.indexOf(planned)] = next(planned.entry, planned.runs + 1, planned.spent);
   }
 }
 
-/** A single failure may be luck, so it counts only half. */
+/**
+ * Returns the contender with the most failures per cost. Its first failure may be luck, and counts
+ * only half.
+ */
 function leaderOf<C>(entries: readonly Entry<C>[]): C | undefined {
   const score = ({ failed, spent }: Entry<C>): number => (failed - 0.5) / spent;
   const failing = entries.filter(({ failed }) => failed > 0);
@@ -82,9 +98,12 @@ function leaderOf<C>(entries: readonly Entry<C>[]): C | undefined {
 }
 
 const hasWon = ({ failed, runs }: Entry<unknown>): boolean =>
-  failed >= (runs <= strong.runs ? strong.failed : failuresMax);
+  failed >= (runs <= earlyWin.runs ? earlyWin.failed : failuresMax);
 
-/** Undefined if none failed. Once `isLate`, the leading contender wins. */
+/**
+ * Returns the winning contender, or undefined if none failed. Once `isLate` holds, the leading
+ * contender wins.
+ */
 export async function race<C>(
   testOf: TestOf<C>,
   contenders: readonly C[],
@@ -98,8 +117,8 @@ export async function race<C>(
     entries.push({ ...entry, contenderFor: generate, isGenerator: true });
   }
   for (;;) {
-    for (const [heat, upcoming] of withUpcoming(heats(testOf, entries, tried))) {
-      const { entry, contender, test, runs, spent } = heat;
+    for (const [planned, upcoming] of withUpcoming(plannedRuns(testOf, entries, tried))) {
+      const { entry, contender, test, runs, spent } = planned;
       const isOver = isLate() && leaderOf(entries) !== undefined;
       const later = upcoming.map((one) => one.test);
       const hasFailed = isOver ? undefined : await fails(test, later);
@@ -109,7 +128,8 @@ export async function race<C>(
       if (hasFailed === 'inconclusive') entry.spent += inconclusiveCost * runCost(test);
       else if (entry.isGenerator) {
         entries.push(entryOf(contender, priors.generated));
-        // Otherwise a contender that is no better than the average generated test ends the search.
+        // The generator gets credit too. Otherwise a contender that is no better than the average
+        // generated test would end the search.
         entry.prior += priors.generated;
       } else entry.failed += 1;
       if (hasWon(entry)) return contender;
@@ -118,7 +138,7 @@ export async function race<C>(
   }
 }
 
-/** The race of a simulated repro, in which each run is another variation. */
+/** Runs the race for a simulated repro, in which each run is another variation. */
 export function strongest(
   repro: Varied,
   contenders: readonly Contender[],
@@ -126,7 +146,7 @@ export function strongest(
   isLate: () => boolean,
   options?: RaceOptions<Contender>,
 ): Promise<Contender | undefined> {
-  // The race states no chance, so its runs can share a costly start.
+  // The race reports no probability, so its runs may share a costly start.
   const start = pickFields(repro.spec, ['startSeed']);
   const testOf: TestOf<Contender> = (calibration, number) => ({
     ...variationOf({ ...repro, calibration }, number),

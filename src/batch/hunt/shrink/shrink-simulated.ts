@@ -1,4 +1,11 @@
-/** How the candidates of a simulated failure are run. */
+/**
+ * Connects the shrinker to the simulator: it decides which checks, phases and seeds the candidates
+ * of a simulated failure run with, and shrinks a whole failure within one thread.
+ *
+ * A candidate is a smaller test to try, and `by` is the kind of check that found the failure.
+ * `isCostly` holds for a user's program, whose runs take much longer than those of a built-in
+ * algorithm.
+ */
 
 import { BadInput, SeedFailure, Undecided } from '#packages/core/errors';
 import { type FoundBy, symptomsIn } from '../../../run/analyze/verdict.ts';
@@ -21,6 +28,7 @@ import {
 import type { Run } from '../runner.ts';
 import { drawTest, strategyOf } from '../strategies.ts';
 import type { HuntSubject } from '../subject.ts';
+import { budgetOf, charged } from '../work.ts';
 import { trimmed } from './guesses.ts';
 import type { Hints, ScriptedTest } from './shrink.ts';
 import { type Candidates, shrinkFailure } from './shrink-failure.ts';
@@ -33,12 +41,15 @@ export interface ShrunkSeed {
 }
 
 /**
- * Seeds per candidate in each pass: other delays may show in a smaller test what the original ones
- * do not.
+ * The seeds per candidate in each pass. Another seed has other delays, with which a smaller test
+ * may fail that passes with the original ones.
  */
 const seedsPerPass = [2, 4, 8, 16, 32];
 
-/** A smaller test that takes longer to check is not a simpler one. */
+/**
+ * The time limit for checking a candidate. A smaller test that takes longer to check is not a
+ * simpler one.
+ */
 const candidateCheckMs = 5_000;
 
 const hasFinalPhase = ({ history }: SimulatedOutcome): boolean =>
@@ -55,10 +66,12 @@ function skipSeedFailure(error: unknown): SimulatedOutcome {
 /** Which failure of a test to preserve. Default: its first. */
 interface Target {
   readonly signature?: string;
-  /** A candidate in which the failure is a known one does not count. */
+  /** The known failures. A candidate does not count if its failure is one of them. */
   readonly knownFailures?: readonly KnownFailure[];
-  /** Of the run that showed it. */
+  /** The trace hash of the run that showed the failure. */
   readonly traceHash?: string | undefined;
+  /** The work that shrinking may take, within its time. */
+  readonly workMs?: number | undefined;
 }
 
 /** How long a trimmed test continues after its failure, in election timeouts. */
@@ -89,7 +102,10 @@ export const runCandidate = (
     { ...options, usesCheckpoints: true },
   ).catch(skipSeedFailure);
 
-/** `runnerOf` gets the detectors and the phases that can show the failure. */
+/**
+ * Returns how the candidates of a failure that `by` found are run. `runnerOf` creates the function
+ * that runs them, given the detectors and the phases that can show the failure.
+ */
 export function candidatesOf(
   system: string,
   failed: SimulatedOutcome,
@@ -98,20 +114,22 @@ export function candidatesOf(
 ): Candidates<SimulatedOutcome> {
   const { isCostly } = strategyOf(system, 'sim');
   const endsTheRun = by === 'invariant' || by === 'crash';
-  // A crash must not drift into the final phase, whose operations cannot be removed.
-  const staysEarly = isCostly && endsTheRun && !hasFinalPhase(failed);
-  // The messages of a program have no protocol labels, so a reader can follow fewer of them.
+  // A crash or violated invariant from before the final phase must stay before it, because the
+  // operations of that phase cannot be removed.
+  const mustFailEarly = isCostly && endsTheRun && !hasFinalPhase(failed);
+  // The messages of a program have no protocol labels, so its repro must be smaller to be readable.
   const readable = isCostly ? { faults: 2, operations: 10 } : { faults: 5, operations: 20 };
-  // Without the checkers a run would end at its first crash, which may be another one.
+  // A test with several crashes needs the checkers: without them a run ends at its first crash,
+  // which may be another one.
   const crashes = symptomsIn(failed.verdict).filter((one) => one.by === 'crash');
   const checks = checksUpTo(by === 'crash' && crashes.length > 1 ? 'checker' : by);
-  const run = runnerOf({ by: checks, skipsFinalPhase: staysEarly });
+  const run = runnerOf({ by: checks, skipsFinalPhase: mustFailEarly });
   return {
     runsPerCandidate: 1,
     ...(isCostly && { hints: hintsOf(by) }),
     async run(...args) {
       const outcome = await run(...args);
-      if (!staysEarly || outcome === undefined) return outcome;
+      if (!mustFailEarly || outcome === undefined) return outcome;
       if (hasFinalPhase(outcome)) return { ...outcome, verdict: { kind: 'passed' } };
       // The hash of a run that was cut off after its workload is not that of the whole test.
       const { traceHash: _, ...unhashed } = outcome;
@@ -139,37 +157,39 @@ export async function shrinkSeed(
   seed: number,
   budgetMs: number,
 ): Promise<ShrunkSeed> {
-  const passes = () => new BadInput(`seed ${seed} of ${subject.system} does not fail`);
-  return shrinkTest(drawTest(subject, seed), seed, budgetMs, {}, passes);
+  const errorIfPasses = () => new BadInput(`seed ${seed} of ${subject.system} does not fail`);
+  return shrinkTest(drawTest(subject, seed), seed, budgetMs, {}, errorIfPasses);
 }
 
 /**
- * The same for a test that has failed. `seed` is the hunt's: a mutant has the seed of the test that
- * it was derived from.
+ * Shrinks a test that has failed, as `shrinkSeed` does. `seed` is its seed in the hunt, which
+ * differs from `spec.seed` if the test was derived from another.
  */
 export async function shrinkTest(
   spec: TestSpec,
   seed: number,
-  budgetMs: number,
-  { signature, knownFailures, traceHash }: Target = {},
-  passes = (): Error => notDeterministic(spec, 'One failed, and the other did not.'),
+  limitMs: number,
+  { signature, knownFailures, traceHash, workMs }: Target = {},
+  errorIfPasses = (): Error => notDeterministic(spec, 'One failed, and the other did not.'),
 ): Promise<ShrunkSeed> {
   const startedMs = budgetClock().nowMs();
+  const { budgetMs, clock } = budgetOf(limitMs, workMs);
+  const endMs = clock.nowMs() + budgetMs;
   const ran = await (budgetMs > 0 ? runSimulated(spec) : recordSimulated(spec, traceHash));
   const outcome = showing(signature, ran) ?? ran;
   const { verdict } = outcome;
-  if (verdict.kind !== 'failed') throw passes();
+  if (verdict.kind !== 'failed') throw errorIfPasses();
   const candidates = candidatesOf(
     spec.system,
     outcome,
     verdict.by,
-    (options) => (test) => runCandidate(test, { ...options, knownFailures }),
+    (options) => async (test) =>
+      charged(clock, test, await runCandidate(test, { ...options, knownFailures })),
   );
   const failed = { spec, outcome };
-  const leftMs = startedMs + budgetMs - budgetClock().nowMs();
   const repro =
     budgetMs > 0
-      ? await shrinkFailure(failed, candidates, { budgetMs: leftMs })
+      ? await shrinkFailure(failed, candidates, { budgetMs: endMs - clock.nowMs(), clock })
       : reproOf(failed, originOf(failed));
   const seconds = (budgetClock().nowMs() - startedMs) / 1000;
   return { repro: withOrigin(repro, failed, seed), seconds };
@@ -182,6 +202,7 @@ export function withOrigin(
   seed: number,
 ): Repro {
   const shownNs = 1e6 * shownMsOf(outcome, repro.failure.by);
-  const former = repro.spec !== spec && !spec.episode && { unshrunk: unshrunkParts(spec, shownNs) };
-  return { ...repro, ...former, origin: { ...repro.origin, seed } };
+  const unshrunk = repro.spec !== spec &&
+    !spec.episode && { unshrunk: unshrunkParts(spec, shownNs) };
+  return { ...repro, ...unshrunk, origin: { ...repro.origin, seed } };
 }

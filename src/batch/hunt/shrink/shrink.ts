@@ -1,14 +1,14 @@
 /**
  * Reduces a failing test to the few faults and operations that matter. fast-check proposes what to
- * remove, and the caller says whether the rest still fails in the same way.
+ * remove, and the caller says whether the rest still fails in the same way. The steps are:
  *
- *     drop final checks, end earlier, drop large values
- *     remove fault sequences and faults under the whole workload, with many seeds
- *     remove chunks of faults and operations, so that later candidates run faster
- *     bisect the sites at which a Go server's goroutines stall
- *     remove single faults, operations, nodes and clients, until nothing more can be removed
- *     replace each graceful shutdown with a plain kill
- *     start earlier, and shorten the faults
+ * - Drop final checks and the kills in the first start, end earlier, and drop large values.
+ * - Remove fault sequences and faults under the whole workload, with many seeds.
+ * - Bisect the code sites at which goroutines or threads are delayed (`goroutines.stalls`).
+ * - Remove chunks of faults and operations, so that later candidates run faster.
+ * - Remove single faults, operations, nodes and clients, until nothing more can be removed.
+ * - Replace each graceful shutdown with a plain kill.
+ * - Start earlier, and shorten the faults.
  */
 
 import fc from 'fast-check';
@@ -38,16 +38,13 @@ export interface ShrinkOptions {
   readonly budgetMs: number;
   /** A monotonic clock, ms. */
   readonly nowMs: () => number;
-  /**
-   * How many seeds a candidate may try: other delays may show in a smaller test what these do not.
-   * At least 1.
-   */
+  /** How many seeds a candidate may try, since it may fail only with other delays. At least 1. */
   readonly seeds: number;
   /** When the failure showed, in ms since the start of the workload, if known. */
   readonly shownMs?: number;
   /**
-   * Candidates take long to run: chunks are removed until that stops working, and durations are
-   * shortened in coarse steps.
+   * Whether candidates take long to run. Chunks are then removed until that stops working, and
+   * durations are shortened in coarse steps.
    */
   readonly isCostly?: boolean;
   readonly onProgress?: (best: ScriptedTest, tried: number) => void;
@@ -55,7 +52,7 @@ export interface ShrinkOptions {
 
 export interface Shrunk {
   readonly test: ScriptedTest;
-  /** Candidates that were run. */
+  /** The number of candidate runs. */
   readonly tried: number;
   /** Whether nothing more could be removed, or the budget ran out. */
   readonly ended: 'minimal' | 'budget';
@@ -72,16 +69,21 @@ export interface Hints {
   readonly trimmed: readonly ScriptedTest[];
   /** When the failure showed, unless that was in the final phase. */
   readonly shownMs: number | undefined;
+  /** The key on which a checker found the anomaly. */
   readonly key?: string | number | undefined;
 }
 
 interface HintedOptions extends ShrinkOptions {
-  /** For the test that failed last. */
+  /** Returns hints from the last failing run, which was a run of `best`. */
   readonly hintsFor?: (best: ScriptedTest) => Hints | undefined;
-  /** Keeps a later search from repeating the seeds of an earlier one. */
+  /**
+   * An offset that is added to new seeds, so that this search does not repeat the seeds of an
+   * earlier one.
+   */
   readonly seedOffset?: number;
 }
 
+/** Shrinks as `shrink` does, and also tries the candidates that `hintsFor` suggests. */
 export async function shrinkWithHints(test: ScriptedTest, options: HintedOptions): Promise<Shrunk> {
   const shrinker = new Shrinker(test, options);
   await shrinker.run();
@@ -100,20 +102,30 @@ interface Durations {
 }
 
 /**
- * Any change to the stalls gives another execution, so each half of the sites gets this many runs.
+ * How many runs each half of the delay sites gets in a bisection. One is too few, because any
+ * change to the goroutine delays gives another execution.
  */
 const runsPerHalf = 6;
 
-/** These runs are cheap, and one failure makes all later ones cheap too. */
+/**
+ * How many runs a candidate with few or no operations gets. They are cheap, and one failure makes
+ * all later runs cheap too.
+ */
 const runsWithoutClients = 6;
 
-/** A reader can follow this many faults. */
+/** A test with at most this many faults is easy to read, so less effort goes into removing more. */
 export const fewFaults = 6;
 
-/** The search for fewer faults ends after this many passing runs, or this part of the budget. */
-const faultSearch = { runs: 200, runsPerFewFaults: 2, share: 0.6 };
+/**
+ * The search for fewer faults ends after `runs` passing runs, or after this `share` of the budget.
+ * A test with few faults gets only `runsPerFaultIfFew` runs for each fault.
+ */
+const faultSearch = { runs: 200, runsPerFaultIfFew: 2, share: 0.6 };
 
-/** Bisecting a duration down to the millisecond would take seven more runs. */
+/**
+ * If runs are costly, durations are rounded up to a multiple of this. Bisecting down to the
+ * millisecond would take seven more runs.
+ */
 const costlyStepMs = 100;
 
 class Shrinker {
@@ -122,7 +134,8 @@ class Shrinker {
   ended: Shrunk['ended'] = 'minimal';
   readonly #options: HintedOptions;
   readonly #deadlineMs: number;
-  readonly #known = new Map<string, ScriptedTest | undefined>();
+  /** Caches the result of each candidate: its failing test, or undefined if it passed. */
+  readonly #results = new Map<string, ScriptedTest | undefined>();
 
   constructor(test: ScriptedTest, options: HintedOptions) {
     this.best = test;
@@ -132,17 +145,21 @@ class Shrinker {
 
   async run(): Promise<void> {
     await this.#removeFinalChecks();
+    await this.#removeStartCrash();
     if (this.#hints?.shownMs === undefined) await this.#endSooner();
     await this.#reduceValues();
     await this.#cutFaults();
     await this.#cutWorkload();
-    // A failure that needs neither yields nor stalls survives more steps without them. One that
-    // needs them would survive fewer.
+    // Try to turn off goroutine delays and yields. If the failure needs neither, it survives more
+    // of the later steps without them. The rates are only halved at the end, because that makes a
+    // failure that needs them rarer.
     await this.#lowerRates([0]);
-    await this.#narrowStalls();
+    await this.#bisectDelaySites();
     await this.#removeChunks();
-    // Few operations reach few lines, so a bisection that was stuck can now go on.
-    if (this.best.sim?.goroutines?.lines) while (await this.#keepsAny(withHalfOfSites(this.best)));
+    // Fewer operations execute fewer source lines, so a bisection of lines that was stuck may now
+    // succeed.
+    if (this.best.sim?.goroutines?.lines)
+      while (await this.#tryInRounds(withHalfOfSites(this.best)));
     for (let before = Number.POSITIVE_INFINITY; sizeOf(this.best) < before; ) {
       before = sizeOf(this.best);
       await this.#removeFaults();
@@ -151,14 +168,17 @@ class Shrinker {
       await this.#removeClients();
       if (this.#isOver()) return;
     }
-    await this.#killAtOnce();
+    await this.#replaceShutdownsWithKills();
     await this.#beginSooner();
     await this.#shorten();
     await this.#lowerRates([0, 0.5, 0.5, 0.5]);
     await this.#removeBackgroundFaults();
   }
 
-  /** The evidence names those that remain. */
+  /**
+   * Turns off the network's background faults one by one. The failure's evidence names those that
+   * remain.
+   */
   async #removeBackgroundFaults(): Promise<void> {
     for (const fault of [
       'lateDuplicates',
@@ -169,7 +189,7 @@ class Shrinker {
     ] as const) {
       const { sim } = this.best;
       if (sim?.network?.[fault] && !this.#isOver())
-        await this.#keeps({
+        await this.#tryCandidate({
           ...this.best,
           sim: { ...sim, network: { ...sim.network, [fault]: 0 } },
         });
@@ -180,7 +200,9 @@ class Shrinker {
     return this.#options.hintsFor?.(this.best);
   }
 
-  /** Early, since all later candidates then run in less time. */
+  /**
+   * Ends the test earlier. This step comes early, since all later candidates then run in less time.
+   */
   async #endSooner(): Promise<void> {
     const { time } = this.best;
     const { shownMs, seeds, isCostly } = this.#options;
@@ -199,54 +221,69 @@ class Shrinker {
         schedule: schedule.filter(isBefore),
         operations: operations.filter(isBefore),
       };
-      if (await this.#keeps(sooner)) return;
+      if (await this.#tryCandidate(sooner)) return;
     }
   }
 
-  /** They can cost more than the rest of a run, and few failures need them. */
+  /**
+   * Removes final checks, which can cost more than the rest of a run, and which few failures need.
+   */
   async #removeFinalChecks(): Promise<void> {
     const { finalChecks = [] } = this.best;
-    await leaveOutChunks(finalChecks, (kept) => this.#keeps({ ...this.best, finalChecks: kept }));
+    await leaveOutChunks(finalChecks, (kept) =>
+      this.#tryCandidate({ ...this.best, finalChecks: kept }),
+    );
+  }
+
+  async #removeStartCrash(): Promise<void> {
+    const { startCrash, ...test } = this.best;
+    if (startCrash !== undefined) await this.#tryCandidate(test);
   }
 
   async #reduceValues(): Promise<void> {
-    while (await this.#keepsAny(withSmallerValues(this.best), 1));
+    while (await this.#tryInRounds(withSmallerValues(this.best), 1));
   }
 
+  /** Tries to keep only the operations on the failing key, and then no operations at all. */
   async #cutWorkload(): Promise<void> {
     const key = this.#hints?.key;
     if (key !== undefined && this.best.operations.some((one) => one.key !== key)) {
-      await this.#keepsAny([ofKey(this.best, key)], runsWithoutClients);
+      await this.#tryInRounds([ofKey(this.best, key)], runsWithoutClients);
     }
     const { isCostly, shownMs } = this.#options;
-    // An invariant or a crash may need no client, but the execution changes without them.
+    // An invariant or a crash may need no client. Several seeds are tried, because the execution
+    // changes without clients.
     if (isCostly && shownMs !== undefined && this.best.operations.length > 0) {
-      await this.#keepsAny([{ ...this.best, operations: [] }], runsWithoutClients);
+      await this.#tryInRounds([{ ...this.best, operations: [] }], runsWithoutClients);
     }
   }
 
-  /** Before the operations, without which the failure would not recur with another seed. */
+  /**
+   * Removes faults, and tries many seeds for each candidate. This step runs while the test still
+   * has its whole workload, because with few operations the failure would not recur with another
+   * seed.
+   */
   async #cutFaults(): Promise<void> {
     if (this.#hints === undefined && !isElectionLayout(this.best.focus)) return;
     const { nowMs, budgetMs, seedOffset = 0 } = this.#options;
     const untilMs = nowMs() + faultSearch.share * budgetMs;
     for (;;) {
-      await this.#keepsFirst(this.#hints?.trimmed ?? [], 1);
+      await this.#tryInOrder(this.#hints?.trimmed ?? [], 1);
       const [hints, { length }] = [this.#hints, this.best.schedule];
       const isSmall = hints !== undefined && length <= fewFaults;
-      const runs = isSmall ? faultSearch.runsPerFewFaults * length : faultSearch.runs;
+      const runs = isSmall ? faultSearch.runsPerFaultIfFew * length : faultSearch.runs;
       const cuts = withFewerFaults(this.best, hints?.shownMs, seedOffset);
-      if (!(await this.#keepsFirst(cuts.take(runs), 1, untilMs))) return;
+      if (!(await this.#tryInOrder(cuts.take(runs), 1, untilMs))) return;
     }
   }
 
   async #removeChunks(): Promise<void> {
     const reduce = <T>(list: readonly T[], make: (kept: T[]) => ScriptedTest) =>
-      leaveOutChunks(list, (kept, upcoming) => this.#keeps(make(kept), upcoming.map(make)));
+      leaveOutChunks(list, (kept, upcoming) => this.#tryCandidate(make(kept), upcoming.map(make)));
     const removeFaults = () =>
       reduce(this.best.schedule, (schedule) => ({ ...this.best, schedule }));
-    // Under the whole load, most crashes hit a stalled goroutine, so few are needed. They are also
-    // the costly part of a run.
+    // If goroutines are delayed, remove faults first. Under the whole load most crashes hit a
+    // delayed goroutine, so few faults are needed, and they are the costly part of a run.
     if ((this.best.sim?.goroutines?.stalls ?? 0) > 0) await removeFaults();
     let before: number;
     do {
@@ -257,72 +294,88 @@ class Shrinker {
   }
 
   /**
-   * Multiplies each rate of a Go server's scheduler by each factor in turn, wherever the failure
-   * remains.
+   * Multiplies the rates of goroutine delays and of yields by each factor in turn, and keeps each
+   * change with which the test still fails.
    */
   async #lowerRates(factors: readonly number[]): Promise<void> {
     for (const rate of ['stalls', 'yields'] as const) {
       for (const factor of factors) {
         const candidate = withLowerRate(this.best, rate, factor);
-        if (candidate !== undefined && !this.#isOver()) await this.#keeps(candidate);
+        if (candidate !== undefined && !this.#isOver()) await this.#tryCandidate(candidate);
       }
     }
   }
 
-  async #narrowStalls(): Promise<void> {
-    while (await this.#keepsAny(withHalfOfSites(this.best)));
-    // Every half fails if the failure needs no stall at all.
+  async #bisectDelaySites(): Promise<void> {
+    while (await this.#tryInRounds(withHalfOfSites(this.best)));
+    // Bisection also succeeds when the failure needs no delay, so retry with delays disabled.
     const without = withLowerRate(this.best, 'stalls', 0);
-    if (without !== undefined) await this.#keepsAny([without], runsPerHalf / 2);
+    if (without !== undefined) await this.#tryInRounds([without], runsPerHalf / 2);
   }
 
-  /** Tries the candidates in turn, with further seeds, until one fails or each has had its runs. */
-  #keepsAny(candidates: readonly ScriptedTest[], runs = runsPerHalf): Promise<boolean> {
+  /**
+   * Tries the candidates in rotation, with new seeds in each round, until one fails or each has had
+   * `runs` runs. Keeps the one that fails, and returns whether there was one.
+   */
+  #tryInRounds(candidates: readonly ScriptedTest[], runs = runsPerHalf): Promise<boolean> {
     const { seeds } = this.#options;
     const tests = Array.from({ length: Math.ceil(runs / seeds) }, (_, round) =>
       candidates.map((one) => ({ ...one, seed: one.seed + round * seeds })),
     );
-    return this.#keepsFirst(tests.flat(), seeds);
+    return this.#tryInOrder(tests.flat(), seeds);
   }
 
-  async #keepsFirst(
+  /**
+   * Tries each test with `seeds` seeds, until one fails or the clock passes `untilMs`. Keeps the
+   * one that fails, and returns whether there was one.
+   */
+  async #tryInOrder(
     tests: Iterable<ScriptedTest>,
     seeds: number,
     untilMs = Infinity,
   ): Promise<boolean> {
     for (const [candidate, upcoming] of withUpcoming(tests)) {
       if (this.#isOver() || this.#options.nowMs() > untilMs) return false;
-      if (await this.#keeps(candidate, upcoming, seeds)) return true;
+      if (await this.#tryCandidate(candidate, upcoming, seeds)) return true;
     }
     return false;
   }
 
-  /** Whether the candidate fails; then it is the best. */
-  async #keeps(
+  /** Runs a candidate, and keeps it as the best test if it fails. Returns whether it did. */
+  async #tryCandidate(
     candidate: ScriptedTest,
     upcoming: readonly ScriptedTest[] = [],
     seeds = this.#options.seeds,
   ): Promise<boolean> {
     if (this.#isOver()) return false;
-    const failing = await this.#failing(candidate, upcoming, seeds);
+    const failing = await this.#findFailingSeed(candidate, upcoming, seeds);
     if (failing === undefined) return false;
     this.best = failing;
     this.#options.onProgress?.(failing, this.tried);
     return true;
   }
 
-  /** All or none first: many violations need no fault at all, and many a single one. */
+  /**
+   * Removes single faults. The empty schedule is tried first, because many violations need no fault
+   * at all.
+   */
   async #removeFaults(): Promise<void> {
     const { schedule } = this.best;
-    await this.#try(fc.subarray(schedule), schedule, (kept) => ({ ...this.best, schedule: kept }));
+    await this.#shrinkValue(fc.subarray(schedule), schedule, (kept) => ({
+      ...this.best,
+      schedule: kept,
+    }));
   }
 
-  /** A SIGTERM that remains in a repro then points to the shutdown path. */
-  async #killAtOnce(): Promise<void> {
+  /**
+   * Replaces graceful shutdowns by plain kills, so that a SIGTERM that remains in a repro points to
+   * the shutdown path.
+   */
+  async #replaceShutdownsWithKills(): Promise<void> {
     for (const [i, entry] of this.best.schedule.entries()) {
       const { graceMs, ...fault } = entry.fault;
       if (fault.kind !== 'kill' || graceMs === undefined) continue;
-      await this.#keeps({
+      await this.#tryCandidate({
         ...this.best,
         schedule: this.best.schedule.with(i, { ...entry, fault }),
       });
@@ -331,7 +384,7 @@ class Shrinker {
 
   async #removeOperations(): Promise<void> {
     const { operations } = this.best;
-    await this.#try(fc.subarray(operations), operations, (kept) => ({
+    await this.#shrinkValue(fc.subarray(operations), operations, (kept) => ({
       ...this.best,
       operations: kept,
     }));
@@ -341,33 +394,40 @@ class Shrinker {
     const { nodes, system } = this.best;
     if (systems.get(system)?.fixedNodes !== undefined) return;
     const needed = Math.max(3, ...this.best.schedule.map(highestNode));
-    // With fewer nodes, those of the later groups would change their roles.
+    // A cluster with several groups keeps its size, because the nodes of the later groups would
+    // change their roles.
     if (needed >= nodes || Object.keys(rolesOf(this.best).groups ?? {}).length > 1) return;
-    await this.#try(fc.integer({ min: needed, max: nodes }), nodes, (kept) => ({
+    await this.#shrinkValue(fc.integer({ min: needed, max: nodes }), nodes, (kept) => ({
       ...this.best,
       nodes: kept,
     }));
   }
 
-  /** Clients without operations would still read at the end. */
+  /** Removes the clients that have no operations, since each still adds final reads. */
   async #removeClients(): Promise<void> {
     const { clients, operations } = this.best;
     const needed = Math.max(1, ...operations.map(({ thread }) => thread + 1));
     if (needed < clients) {
       const bounds = { min: needed, max: clients };
-      await this.#try(fc.integer(bounds), clients, (kept) => ({ ...this.best, clients: kept }));
+      await this.#shrinkValue(fc.integer(bounds), clients, (kept) => ({
+        ...this.best,
+        clients: kept,
+      }));
     }
     // Renumbers the clients without gaps, which moves operations to other nodes.
-    const busy = [...new Set(this.best.operations.map(({ thread }) => thread))].toSorted(
+    const usedClients = [...new Set(this.best.operations.map(({ thread }) => thread))].toSorted(
       (a, b) => a - b,
     );
-    if (busy.length === 0 || busy.length >= this.best.clients) return;
-    const renamed: ScriptedTest = {
+    if (usedClients.length === 0 || usedClients.length >= this.best.clients) return;
+    const renumbered: ScriptedTest = {
       ...this.best,
-      clients: busy.length,
-      operations: this.best.operations.map((one) => ({ ...one, thread: busy.indexOf(one.thread) })),
+      clients: usedClients.length,
+      operations: this.best.operations.map((one) => ({
+        ...one,
+        thread: usedClients.indexOf(one.thread),
+      })),
     };
-    await this.#try(fc.boolean(), true, (kept) => (kept ? this.best : renamed));
+    await this.#shrinkValue(fc.boolean(), true, (kept) => (kept ? this.best : renumbered));
   }
 
   /** Removes the time before the first fault or operation. */
@@ -376,7 +436,7 @@ class Shrinker {
     const firstMs = Math.floor(Math.min(...[...schedule, ...operations].map(({ at }) => at)));
     if (!Number.isFinite(firstMs) || firstMs < 1) return;
     const keep = fc.integer({ min: 0, max: firstMs });
-    await this.#try(keep, firstMs, (kept) => {
+    await this.#shrinkValue(keep, firstMs, (kept) => {
       const sooner = firstMs - this.#rounded(kept, firstMs);
       return {
         ...this.best,
@@ -387,7 +447,9 @@ class Shrinker {
     });
   }
 
-  /** Shorter faults and a shorter run: easier to read, and quicker to replay. */
+  /**
+   * Shortens the faults and the run, which makes the repro easier to read and quicker to replay.
+   */
   async #shorten(): Promise<void> {
     const { schedule, time } = this.best;
     const start: Durations = {
@@ -395,10 +457,13 @@ class Shrinker {
       lengths: schedule.map((entry) => Math.ceil(entry.for)),
     };
     const arbitrary = fc.record({
-      timeMs: fc.integer({ min: Math.min(start.timeMs, lastMs(this.best)), max: start.timeMs }),
+      timeMs: fc.integer({
+        min: Math.min(start.timeMs, lastStartMs(this.best)),
+        max: start.timeMs,
+      }),
       lengths: fc.tuple(...start.lengths.map((max) => fc.integer({ min: Math.min(max, 50), max }))),
     });
-    await this.#try<Durations>(arbitrary, start, ({ timeMs, lengths }) => ({
+    await this.#shrinkValue<Durations>(arbitrary, start, ({ timeMs, lengths }) => ({
       ...this.best,
       time: this.#rounded(timeMs, start.timeMs) / 1000,
       schedule: schedule.map((entry, i) => ({
@@ -420,8 +485,10 @@ class Shrinker {
     return true;
   }
 
-  /** fast-check shrinks `start`, which is known to fail; the smallest test that fails is kept. */
-  async #try<T>(
+  /**
+   * Lets fast-check shrink `start`, which is known to fail, and keeps the smallest test that fails.
+   */
+  async #shrinkValue<T>(
     arbitrary: fc.Arbitrary<T>,
     start: T,
     make: (value: T) => ScriptedTest,
@@ -434,7 +501,7 @@ class Shrinker {
       for (const [{ step, test }, upcoming] of withUpcoming(steps)) {
         if (this.#isOver()) break;
         if (
-          await this.#keeps(
+          await this.#tryCandidate(
             test,
             upcoming.map((one) => one.test),
           )
@@ -447,14 +514,16 @@ class Shrinker {
     while (smallest !== undefined) smallest = await smallerThan(smallest);
   }
 
-  /** The candidate with the first seed with which it fails, or undefined. */
-  async #failing(
+  /**
+   * Tries the candidate with each seed in turn. Returns the first test that fails, or undefined.
+   */
+  async #findFailingSeed(
     candidate: ScriptedTest,
     upcoming: readonly ScriptedTest[],
     seeds: number,
   ): Promise<ScriptedTest | undefined> {
     const key = JSON.stringify([candidate, seeds]);
-    if (this.#known.has(key)) return this.#known.get(key);
+    if (this.#results.has(key)) return this.#results.get(key);
     let found: ScriptedTest | undefined;
     const { fails } = this.#options;
     const tests = [candidate, ...upcoming]
@@ -465,12 +534,12 @@ class Shrinker {
       if (await fails(test, later)) found = test;
       if (found !== undefined || this.#isOver()) break;
     }
-    this.#known.set(key, found);
+    this.#results.set(key, found);
     return found;
   }
 }
 
-/** The number of the highest node that an entry names, 0 for roles. */
+/** Returns the number of the highest node that an entry names, or 0 if it names only roles. */
 const highestNode = ({ target, fault }: ScheduleEntry): number =>
   Math.max(
     0,
@@ -479,7 +548,7 @@ const highestNode = ({ target, fault }: ScheduleEntry): number =>
   );
 
 /** When the last fault or operation starts. A fault must start before the workload ends. */
-const lastMs = ({ schedule, operations }: ScriptedTest): number =>
+const lastStartMs = ({ schedule, operations }: ScriptedTest): number =>
   Math.ceil(
     Math.max(100, ...schedule.map(({ at }) => at + 1), ...operations.map(({ at }) => at + 1)),
   );

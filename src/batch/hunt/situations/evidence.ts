@@ -1,4 +1,10 @@
-/** Recognizes situations in the records of a run. What its test planned is no evidence. */
+/**
+ * Matchers that recognize situations in the records of a run. They look at what happened, because
+ * what a test planned is no evidence.
+ *
+ * A situation is a circumstance that a hunt tries to reach, such as a crash during maintenance. A
+ * fault strikes the nodes that it actually makes unavailable or changes.
+ */
 
 import { fieldOf } from '#packages/core/fields';
 import type { History, Operation } from '#packages/core/history/operation';
@@ -12,15 +18,15 @@ import type { Requests, Write } from './requests.ts';
 export interface Evidence extends Requests {
   readonly spec: TestSpec;
   readonly history: History;
-  /** Those that took effect. */
+  /** The faults that took effect. */
   readonly faults: readonly FaultWindow[];
   /** The kinds of fault that the hunt may inject. */
   readonly kinds: readonly string[];
   /** Whether faults record the leader, whenever there is one. */
   readonly showsLeaders: boolean;
-  /** When nodes became leaders. Empty on real clusters. */
+  /** The times at which nodes became leaders. Real clusters record none. */
   readonly electedNs: readonly number[];
-  /** Empty on real clusters too. */
+  /** Where and when snapshots were installed. Real clusters record none. */
   readonly snapshots: ProgramFields['snapshots'];
 }
 
@@ -51,6 +57,7 @@ export const of =
     fault.kind === kind &&
     Object.entries(parameters).every(([name, value]) => fieldOf(fault.parameters, name) === value);
 
+/** Matches a membership change of this kind, such as `add`. */
 export const change = (name: string): Matcher => of('membership', { change: name });
 export const halves = of('partition', { shape: 'halves' });
 
@@ -65,7 +72,7 @@ export const crash: Matcher = ({ kind }) => kind === 'kill' || kind === 'power-l
 export const outage: Matcher = (fault, evidence) =>
   (crash(fault, evidence) || fault.kind === 'partition') && (fault.strikes?.length ?? 0) > 0;
 
-/** Matches a disk fault with these parameters. One that no call met has tested nothing. */
+/** Matches a disk fault with these parameters, if it affected at least one call. */
 export function disk(parameters: Readonly<Record<string, unknown>>): Matcher {
   return (fault, run) =>
     of('disk', parameters)(fault, run) && fault.observation?.kind === 'observed';
@@ -100,23 +107,28 @@ export const duringBytes =
 type Relation = (fault: FaultWindow, other: FaultWindow) => boolean;
 
 /** Matches a fault that has this relation to another, which satisfies all of the matchers. */
-function beside(holds: Relation, ...matchers: readonly Matcher[]): Matcher {
+function relatedTo(holds: Relation, ...matchers: readonly Matcher[]): Matcher {
   return (fault, evidence) => some((other) => holds(fault, other), ...matchers)(evidence);
 }
 
+/** Matches a fault that overlaps in time with a fault that satisfies all of the matchers. */
 export const overlapping = (...matchers: readonly Matcher[]): Matcher =>
-  beside((a, b) => (b.begunNs ?? b.startNs) <= a.endNs && b.endNs >= a.startNs, ...matchers);
+  relatedTo((a, b) => (b.begunNs ?? b.startNs) <= a.endNs && b.endNs >= a.startNs, ...matchers);
 
-export const after = (first: Matcher): Matcher => beside((a, b) => b.startNs < a.startNs, first);
+/** Matches a fault that began after a fault that matches `first`. */
+export const after = (first: Matcher): Matcher => relatedTo((a, b) => b.startNs < a.startNs, first);
 
 /** Matches a fault one of whose nodes crashed later. */
-export const restarted = beside((a, b) => b.startNs > a.startNs && sharesNode(a, b), crash);
+export const restarted = relatedTo((a, b) => b.startNs > a.startNs && sharesNode(a, b), crash);
 
 /** Matches a power loss with torn writes that found unsynced bytes. */
 export const toreWrite: Matcher = (fault, evidence) =>
   of('power-loss', { unsynced: 'torn' })(fault, evidence) && countOf(fault, 'bytes at risk') > 0;
 
-/** Matches a fault if a later crash of all nodes, with or without writes between, is `second`. */
+/**
+ * Matches a fault after which all nodes crashed, if that crash matches `second`. `hasWrites` says
+ * whether there must be writes in between, or none.
+ */
 export function crashedAgain(hasWrites: boolean, second: Matcher): Matcher {
   return (fault, evidence) => {
     const startNs = hasWrites ? fault.endNs : fault.startNs;

@@ -1,4 +1,11 @@
-/** What a situation needs of the system and of the hunt's options. */
+/**
+ * The prerequisites of situations: what they need of the system and of the hunt's options. An unmet
+ * need comes with a remedy for the summary.
+ *
+ * A situation is a circumstance that a hunt tries to reach, such as a crash during maintenance. A
+ * swarm test enables a random subset of faults and features, and an episode is a test of stepped
+ * nodes in which an adversary chooses each action.
+ */
 
 import { valueSizeWithin } from '#workloads/value-size';
 import type { HuntSpace } from '../../../adapter/system.ts';
@@ -14,10 +21,14 @@ import { type ProbedSubject, takesStrings } from '../subject.ts';
 export interface Setting {
   readonly subject: ProbedSubject;
   readonly world: TestSpec['world'];
-  /** Undefined for a system without swarm tests. */
+  /**
+   * The search space that the system declares. It is undefined for a system without swarm tests.
+   */
   readonly space: HuntSpace | undefined;
   readonly kinds: readonly string[];
   readonly sizes: readonly number[];
+  /** Whether every test is an episode of the explorer. */
+  readonly isExplored: boolean;
 }
 
 /** A prerequisite of a situation. It is `irrelevant` if the situation does not concern the hunt. */
@@ -25,7 +36,10 @@ export type Need = (
   setting: Setting,
 ) => { readonly kind: 'met' | 'irrelevant' } | { readonly kind: 'unmet'; readonly remedy: string };
 
-/** A need that is met if `holds`, and otherwise irrelevant unless it has a remedy. */
+/**
+ * Returns a need that is met if `holds` is true. Otherwise it is unmet if there is a remedy, and
+ * irrelevant if there is none.
+ */
 export function when(
   holds: (setting: Setting) => boolean,
   remedyOf?: (setting: Setting) => string | undefined,
@@ -61,17 +75,29 @@ export const fault = (...wanted: readonly string[]): Need =>
   when(({ kinds }) => wanted.some((kind) => kinds.includes(kind)));
 
 export const crash = fault('kill', 'power-loss');
+/**
+ * Needs disk faults outside episodes. An episode only delays single writes, and injects no errors.
+ */
+export const faultyDisks = when(({ kinds, isExplored }) => kinds.includes('disk') && !isExplored);
+/** Needs a system that gets swarm tests, in which a hunt varies its faults and features. */
 export const swarm = when(({ space }) => space !== undefined);
 export const simulation = when(({ world }) => world === 'sim');
+/** Needs a cluster of at least three nodes. */
 export const replicas = when(({ sizes }) => Math.max(...sizes) > 2);
+/** Needs partitions in a cluster of at least three nodes. */
 export const isolation = when(
   ({ sizes, kinds }) => Math.max(...sizes) > 2 && kinds.includes('partition'),
 );
 export const ownAdapter = when(hasOwnAdapter);
+/** Needs a system that does its own network and disk I/O, instead of leaving it to Dissent. */
 export const ownIo = when(({ subject }) => hasOwnIo(subject.system));
+/** Needs a hunt whose request rate the user has not fixed. */
 export const freeRate = when(({ subject }) => (subject.rate ?? subject.closedLoop) === undefined);
 
-/** A value that is decided once cannot be overwritten, so no read of it is stale. */
+/**
+ * Needs values that can be overwritten. A value that is decided once cannot be, so no read of it is
+ * stale.
+ */
 export const overwrites = when(({ subject }) => !isSingleDecree(subject));
 
 export const evenCluster = when(
@@ -93,12 +119,15 @@ export const workload = (name: string): Need =>
 export const strings = (bytes: number, name?: string): Need =>
   when(({ subject }) => {
     const names = [name ?? subject.workload ?? workloadChoices(subject)].flat();
-    const most = valueSizeWithin(systems.get(subject.system)?.maxValueSize ?? Infinity);
+    const maxBytes = valueSizeWithin(systems.get(subject.system)?.maxValueSize ?? Infinity);
     const hasValues = !isSingleDecree(subject) && adapterOf(subject.system) !== undefined;
-    return hasValues && most > bytes && names.some((one) => takesStrings(subject, one));
+    return hasValues && maxBytes > bytes && names.some((one) => takesStrings(subject, one));
   });
 
-/** Needs a client with this operation. An emulated one never reaches the server's code for it. */
+/**
+ * Needs a client with this operation. An emulated operation does not count, because it never
+ * reaches the server's code for it.
+ */
 export const operation = (name: string): Need =>
   when(
     ({ subject }) => !isSingleDecree(subject) && subject.ownOperations?.includes(name) === true,
@@ -109,7 +138,8 @@ export const operation = (name: string): Need =>
     },
   );
 
-function shows({ subject, world }: Setting, event: string): boolean {
+/** Whether the nodes report this protocol event. */
+function reportsEvent({ subject, world }: Setting, event: string): boolean {
   const { data } =
     systems.get(subject.system)?.options.safeParse(subject.systemOptions ?? {}) ?? {};
   const offer =
@@ -118,17 +148,20 @@ function shows({ subject, world }: Setting, event: string): boolean {
 }
 
 /** Needs several nodes that report when they become leader. */
-export const leader = when((one) => Math.max(...one.sizes) > 1 && shows(one, 'becomeLeader'));
+export const leader = when(
+  (one) => Math.max(...one.sizes) > 1 && reportsEvent(one, 'becomeLeader'),
+);
 
 /** Needs nodes that report when they install a snapshot. */
 export const snapshotEvent = when(
-  (setting) => shows(setting, eventKinds.snapshot.ev),
+  (setting) => reportsEvent(setting, eventKinds.snapshot.ev),
   (setting) =>
     hasOwnAdapter(setting)
       ? `add \`snapshot: '${eventKinds.snapshot.example}'\` to \`events\``
       : undefined,
 );
 
+/** Needs an adapter that lets a removed node return under its name with an empty disk. */
 export const replace = when(
   ({ subject }) => adapterOf(subject.system)?.replace === true,
   (setting) =>

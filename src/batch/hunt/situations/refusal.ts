@@ -1,4 +1,7 @@
-/** A hunt tries an even cluster size that no adapter has promised, and must not blame a refusal. */
+/**
+ * Recognizes a cluster that refuses to run with an even number of nodes. A hunt tries such a size
+ * although the adapter has not declared it, so a refusal is excused, and is no failure.
+ */
 
 import { messageOf } from '#packages/core/errors';
 import { excuse, excused } from '#packages/core/excuse';
@@ -35,8 +38,9 @@ export function refusalOf(
 }
 
 /**
- * Returns `refusalOf` a test whose only failure is that nodes exited before any election or
- * response; otherwise undefined.
+ * Applies `refusalOf` to a finished test whose only failure is that nodes exited before any
+ * response, and before an election or while the cluster formed. Returns undefined for any other
+ * test.
  */
 export function refusalIn(
   seed: number,
@@ -49,7 +53,8 @@ export function refusalIn(
   const isRefusal =
     first?.f === 'node-exit' &&
     history.every(({ type }) => type !== 'ok') &&
-    !fieldOf(invariants?.['eventCounts'], 'becomeLeader') &&
+    (fieldOf(first.value, 'isInFormation') === true ||
+      !fieldOf(invariants?.['eventCounts'], 'becomeLeader')) &&
     symptomsIn(verdict).every(({ by }) => by === 'crash' || by === 'liveness');
   return isRefusal ? refusalOf(seed, spec, subject, verdict.explanation) : undefined;
 }

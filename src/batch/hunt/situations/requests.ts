@@ -1,4 +1,8 @@
-/** The acknowledged writes of a history, and its reads, each with the write that it must return. */
+/**
+ * Extracts the acknowledged writes of a history, and pairs each read with the write that it must
+ * return. `revealing.ts` uses them to tell whether a run could have shown a bug. A padded value is
+ * one that the workload has extended to a large size.
+ */
 
 import type { History, Operation } from '#packages/core/history/operation';
 import { isReadOnly } from '#packages/core/metrics/read-only';
@@ -16,13 +20,13 @@ interface Completed {
 
 /** An acknowledged update. */
 export interface Write extends Completed {
-  /** Of its longest padded value. */
+  /** The size of the write's longest padded value. */
   readonly bytes: number;
   /** The previous write of its key, if this one replaces the value instead of adding to it. */
   readonly replaced: Write | undefined;
-  /** Since when its key has had a value. Infinite for a delete. */
+  /** The time since which the write's key has had a value. It is infinite for a delete. */
   readonly presentSinceNs: number;
-  /** The oldest write that is still part of the value, unless that is this one. */
+  /** The oldest earlier write that is still part of the value, as in a list or a set. */
   readonly oldest: Write | undefined;
 }
 
@@ -40,12 +44,16 @@ export interface Requests {
   readonly reads: readonly Read[];
 }
 
-const replacing = ['write', 'cas', 'delete'];
+const replacingOperations = ['write', 'cas', 'delete'];
 
-/** Stands for all keys: an operation without one, such as a poll, may return any write. */
+/**
+ * The placeholder key of an operation that has no key, such as a poll, which may return any write.
+ */
 const anyKey = Symbol('any key');
 
-/** The keys that an operation reads, or those that it writes. */
+/**
+ * Returns the keys that an operation reads if `isRead` is set, and otherwise those that it writes.
+ */
 function keysOf({ f, key, value }: Operation, isRead: boolean): unknown[] {
   if (f !== 'txn' || !Array.isArray(value)) return [key ?? anyKey];
   return value.filter((step) => (step?.[0] === 'r') === isRead).map((step) => step?.[1]);
@@ -58,7 +66,7 @@ function longestText(value: unknown): number {
 
 function writeOf(completed: Completed, previous: Write | undefined, bytes: number): Write {
   const { op, endNs } = completed;
-  const replaces = replacing.includes(op.f);
+  const replaces = replacingOperations.includes(op.f);
   return {
     ...completed,
     bytes,
@@ -85,8 +93,8 @@ export function requestsIn(spec: TestSpec, history: History): Requests {
   for (const one of history) {
     if (one.process === 'nemesis') continue;
     if (one.type === 'invoke') {
-      if (replacing.includes(one.f)) lastReplacement.set(one.key, one);
-      const showsState = hasReads ? isReadOnly(one) : !replacing.includes(one.f);
+      if (replacingOperations.includes(one.f)) lastReplacement.set(one.key, one);
+      const showsState = hasReads ? isReadOnly(one) : !replacingOperations.includes(one.f);
       const keys = showsState || one.f === 'txn' ? keysOf(one, true) : [];
       pending.set(one.process, {
         op: one,

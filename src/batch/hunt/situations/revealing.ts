@@ -1,6 +1,11 @@
 /**
- * The requests that reveal the bug of a situation. A fault alone tests nothing: a deposed leader
- * serves a stale read only if it gets a read of a key that its successor has written.
+ * Matchers for the requests that would reveal the bug of a situation. A fault alone tests nothing:
+ * a deposed leader serves a stale read only if it gets a read of a key that its successor has
+ * written.
+ *
+ * A situation is a circumstance that a hunt tries to reach, such as a crash during maintenance. A
+ * `Matcher` is a condition on one fault of a run, and a fault strikes the nodes that it actually
+ * affects.
  */
 
 import { type FaultWindow, struckBy } from '#packages/core/metrics/faults';
@@ -24,7 +29,10 @@ const timeoutNs = ({ spec }: Evidence): number => electionTimeoutOf(spec) * 1e6;
 /** Whether the read would have shown the loss of its write. */
 const readsBack = ({ isOk, mayBeReplaced }: Read): boolean => isOk && !mayBeReplaced;
 
-/** Such reads that a node of the fault served after it. */
+/**
+ * Returns the reads that the nodes struck by a fault served after it, and that would have shown a
+ * lost write.
+ */
 function readsAfter(fault: FaultWindow, { reads }: Evidence): Read[] {
   const nodes = struckBy(fault);
   return reads.filter(
@@ -32,7 +40,9 @@ function readsAfter(fault: FaultWindow, { reads }: Evidence): Read[] {
   );
 }
 
-/** Matches a fault one of whose nodes later served a read of a write from before it. */
+/**
+ * Matches a fault if a node that it struck later served a read of a write from before the fault.
+ */
 export const earlierWrite =
   (isWanted: Wanted = () => true): Matcher =>
   (fault, evidence) =>
@@ -41,7 +51,9 @@ export const earlierWrite =
       return write.endNs < fault.startNs && isWanted(write, fault);
     });
 
-/** Matches a fault one of whose nodes later served a read of a write that it had missed. */
+/**
+ * Matches a fault if a node that it struck later served a read of a write made during the fault.
+ */
 export const missedWrite =
   (isWanted: Wanted): Matcher =>
   (fault, evidence) =>
@@ -50,11 +62,14 @@ export const missedWrite =
         latest.op.time >= fault.startNs && latest.endNs <= fault.endNs && isWanted(latest, fault),
     );
 
-/** Matches a fault after whose start a write began that was acknowledged and read back. */
+/** Matches a fault if a write that began after its start was acknowledged and read back. */
 export const laterWrite: Matcher = ({ startNs }, { reads }) =>
   reads.some(({ isOk, latest }) => isOk && latest.op.time >= startNs);
 
-/** Matches a fault one of whose nodes got a request after it, which shows whether it is stuck. */
+/**
+ * Matches a fault if a node that it struck got a request afterwards, which shows whether that node
+ * is stuck.
+ */
 export const laterRequest: Matcher = (fault, { history }) => {
   const nodes = struckBy(fault);
   return history.some(
@@ -63,8 +78,8 @@ export const laterRequest: Matcher = (fault, { history }) => {
 };
 
 /**
- * Matches a disk error during which one write was acknowledged, which was the last before a power
- * loss and was read back. If none was acknowledged, `laterRequest` suffices.
+ * Matches a disk error if the first write acknowledged during it was the last before a power loss,
+ * and was read back. If no write was acknowledged during the error, `laterRequest` suffices.
  */
 export const lastWriteBeforePowerLoss: Matcher = (fault, evidence) => {
   const [first, second] = evidence.writes.filter(({ endNs }) => endNs >= fault.startNs);
@@ -76,7 +91,10 @@ export const lastWriteBeforePowerLoss: Matcher = (fault, evidence) => {
   )(evidence);
 };
 
-/** The reads that were sent to the fault's leader after another node had acknowledged a write. */
+/**
+ * Returns the reads that were sent to the fault's leader after another node had acknowledged a
+ * write.
+ */
 function readsAtOldLeader(fault: FaultWindow, { reads }: Evidence): Read[] {
   const old = fault.leader === undefined ? struckBy(fault) : [fault.leader];
   return reads.filter(
@@ -87,13 +105,16 @@ function readsAtOldLeader(fault: FaultWindow, { reads }: Evidence): Read[] {
   );
 }
 
-/** Most leaders serve no read before they have committed an entry of their own. */
+/**
+ * Whether a write was acknowledged between the last election and the fault. Most leaders serve no
+ * read before they have committed an entry of their own.
+ */
 function hadServed({ startNs }: FaultWindow, { electedNs, writes }: Evidence): boolean {
   const sinceNs = electedNs.findLast((ns) => ns <= startNs) ?? -Infinity;
   return writes.some(({ endNs }) => endNs > sinceNs && endNs <= startNs);
 }
 
-/** When the node next crashed, and so lost its memory. */
+/** Returns when the node next crashed, and so lost its memory. */
 const crashedNs = (node: string, startNs: number, evidence: Evidence): number =>
   evidence.faults
     .filter((one) => crash(one, evidence) && one.endNs >= startNs && struckBy(one).includes(node))
@@ -117,7 +138,10 @@ export const staleRead =
     );
   };
 
-/** The same leader was isolated at about the time of this fault, while it still had a lease. */
+/**
+ * Matches a fault that hit the same leader at about the same time as `fault`, while that leader
+ * still had a lease.
+ */
 const isolatedWith =
   (fault: FaultWindow): Matcher =>
   ({ leader, startNs }, evidence) =>
@@ -137,8 +161,8 @@ export const expiredLease: Matcher = (fault, evidence) =>
     : laterWrite(fault, evidence);
 
 /**
- * Matches the pause of a leader that had a read of a newer write when it resumed, if possible
- * before it heard of its successor.
+ * Matches the pause of a leader if, on resuming, it had a read of a key that its successor had
+ * written. Where partitions are possible, it must still have been isolated then.
  */
 export const readAtResumption: Matcher = (fault, evidence) => {
   const isAtResumption = ({ op, endNs }: Read): boolean =>
@@ -157,7 +181,10 @@ export const readAtFormerLeader: Matcher = (fault, evidence) =>
     ({ op }) => op.time < fault.startNs + timeoutNs(evidence),
   );
 
-/** A node whose clock was ahead wrote a key, another node replaced the value, and it was read. */
+/**
+ * Matches a clock fault after which a node whose clock was ahead wrote a key, another node replaced
+ * the value, and a client read it.
+ */
 export const overwriteElsewhere: Matcher = (fault, evidence) => {
   if (evidence.spec.nodes === 1) return laterWrite(fault, evidence);
   const ahead = struckBy(fault);
@@ -174,7 +201,10 @@ export const overwriteElsewhere: Matcher = (fault, evidence) => {
   );
 };
 
-/** The split left time for an election, and more than half of the nodes were sent writes in it. */
+/**
+ * Matches a partition that lasted long enough for an election, and during which more than half of
+ * the nodes were sent writes.
+ */
 export const writesOnBothSides: Matcher = ({ startNs, endNs }, evidence) => {
   const sent = evidence.history.filter(
     (op) =>
@@ -189,7 +219,8 @@ export const writesOnBothSides: Matcher = ({ startNs, endNs }, evidence) => {
 };
 
 /**
- * A node that had installed a snapshot served an earlier write, before a restart could repair it.
+ * Holds if a node that had installed a snapshot served an earlier write, before a restart could
+ * repair it.
  */
 export const readFromSnapshot: Condition = (evidence) =>
   evidence.snapshots.some(({ node, timeNs }) => {
@@ -199,7 +230,7 @@ export const readFromSnapshot: Condition = (evidence) =>
     return evidence.reads.some((read) => read.node === node && readsBack(read) && isAfter(read));
   });
 
-/** A value of more than this many bytes was read back. */
+/** Holds if a value of more than this many bytes was read back. */
 export const valueOver =
   (least: number): Condition =>
   ({ reads }) =>
@@ -208,7 +239,7 @@ export const valueOver =
 /** This many requests within a tenth of an election timeout are a burst. */
 const burstSize = 4;
 
-/** A write at the end of a burst was read back. */
+/** Holds if a write at the end of a burst was read back. */
 export const writeOfBurst: Condition = (evidence) => {
   if ((evidence.spec.bursts ?? evidence.spec.episode) === undefined) return false;
   const sent = evidence.history.filter(

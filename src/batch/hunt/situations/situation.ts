@@ -1,4 +1,4 @@
-/** What an entry of `table.ts` can have. */
+/** The type of a situation, which is an entry of `table.ts`. */
 
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { Remedies } from '../../../system-kind/system.ts';
@@ -10,62 +10,102 @@ import type { Need } from './needs.ts';
 
 /** A circumstance that a hunt tries to reach: its needs, its tests and how a run shows it. */
 export interface Situation {
-  /** For the summary. Without it, the counts of fault sequences or final checks report it. */
+  /**
+   * The situation's name in the summary. One without a title appears only in the counts of fault
+   * sequences or final checks.
+   */
   readonly title?: string;
-  /** Bugs in `bench/catalogue` that it reveals. */
+  /** The bugs in `bench/catalogue` that the situation reveals. */
   readonly bugs?: readonly string[];
+  /** What the system and the hunt must support for the situation to apply. */
   readonly needs?: readonly Need[];
-  /** It gets tests of its own. */
+  /** The settings of the situation's own tests, if it gets any. */
   readonly test?: TestSettings;
-  /** The only faults of those tests, from time 0, and their name if it is not the situation's. */
+  /**
+   * Generates the only faults of the situation's tests, from time 0. They are labelled with
+   * `sequence`, or else with the situation's name.
+   */
   readonly faults?: Generate;
   readonly sequence?: string;
   /**
-   * How many tests in each round; by default one. In simulation a user's protocol gets most, and a
-   * shipped server's storage, where its known bugs are. `ownReal` and `real` tell them apart on
-   * real clusters.
+   * How many tests the situation gets in each round of seeds; by default one. The number depends on
+   * the system, which is a user's or one that Dissent ships, and on the world. A user's system gets
+   * mostly tests of its protocol, and a shipped server mostly tests of its storage, where its known
+   * bugs are.
    */
-  readonly turns?: Partial<Record<'own' | 'shipped' | 'ownReal' | 'real', number>>;
+  readonly testsPerRound?: Partial<
+    Record<'userSim' | 'shippedSim' | 'userReal' | 'shippedReal', number>
+  >;
   /**
-   * It is added to one in so many tests of other situations. `long` excludes those that are brief
-   * or have their own `faults`, and `swarm` the latter and election tests.
+   * `[n, among]` adds the situation to one in n tests of other situations. `among` selects those
+   * tests: `all`; `long`, which excludes tests that are brief or have their own `faults`; or
+   * `swarm`, which excludes election tests and those with their own `faults`.
    */
   readonly oneIn?: readonly [number, 'all' | 'long' | 'swarm'];
   /** Whether a run had the situation, and also the request that would have revealed its bugs. */
   readonly isReached?: Condition;
-  /** What else may help if more tests do not, and the system's own remedy that replaces it. */
+  /**
+   * The advice if more tests do not reach the situation. `ownRemedy` names a remedy of the system
+   * that replaces it.
+   */
   readonly remedy?: string;
   readonly ownRemedy?: keyof Remedies;
 }
 
 /** The parts of a test that are fixed to reach one situation. Whatever it omits is random. */
 export interface TestSettings {
-  /** With `faults`: the requests of a simulated test, or the bytes of all values. */
+  /**
+   * The size of a test with `faults`: `operations` is the number of requests in simulation, and
+   * `bytes` the total size of all values.
+   */
   readonly operations?: number;
   readonly bytes?: number;
-  /** Unless the user has chosen one. */
+  /**
+   * Whether the test is an episode of a server's search, which is shorter than an election test.
+   */
+  readonly isEpisode?: true;
+  /** The disk profile, unless the user has chosen one. */
   readonly diskProfile?: DiskProfile;
-  /** Most sequences of the test are one of these. An empty list means few faults. */
+  /**
+   * The fault sequences from which most of the test's are chosen. An empty list means few faults.
+   */
   readonly sequences?: readonly SequenceName[];
-  /** `replicated`: the smallest that survives the loss of a node, if there is one. */
+  /**
+   * The cluster size. `replicated` is the smallest that survives the loss of a node, if there is
+   * one, and `any-replicated` is any such size.
+   */
   readonly size?: 'smallest' | 'replicated' | 'any-replicated' | 'even' | 'largest';
+  /** The request rate. `closed` is a closed loop: clients do not pause between requests. */
   readonly load?: 'low' | 'steady' | 'closed';
+  /** Makes keys short-lived: each is retired after a few operations. */
   readonly hasShortKeys?: true;
-  /** `default`: the server's own thresholds. `lowest`: even a few writes cross them. */
+  /**
+   * The server's thresholds, as for compaction. `default` keeps its own, and with `lowest` even a
+   * few writes cross them.
+   */
   readonly limits?: 'default' | 'lowest' | undefined;
-  /** `default`: the system's, whose final reads show a loss. `sensitive`: reveals most bugs. */
+  /**
+   * How the workload is chosen. `default` is the system's own, whose final reads show a loss, and
+   * `sensitive` is one that reveals most bugs.
+   */
   readonly workload?: 'default' | 'sensitive';
   readonly workloadName?: string;
-  /** Of the workload `register`. */
+  /** Options that apply if the workload is `register`. */
   readonly workloadOptions?: Readonly<Record<string, unknown>>;
   /**
-   * `faulty`: the test may have disk faults. `errors`: it ends with some. `plain`: it runs without
-   * the slower file system that injects them.
+   * The test's disks. With `faulty` it may have disk faults, with `errors` it ends with some, and
+   * with `plain` it runs without the slower file system that injects them.
    */
   readonly disks?: 'faulty' | 'errors' | 'plain';
-  /** One in so many of its tests has each check, which reveals what its faults have left stuck. */
+  /**
+   * Adds each final check to one in so many of the situation's tests, to reveal what their faults
+   * have left stuck.
+   */
   readonly finalChecks?: Readonly<Partial<Record<FinalCheck, number>>>;
-  /** A final check would cost more than the test itself, so it gets only `failover`. */
+  /**
+   * Marks a test so short that a final check would cost more than the test itself. It can get only
+   * `failover`.
+   */
   readonly isBrief?: true;
 }
 

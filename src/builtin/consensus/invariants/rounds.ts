@@ -17,7 +17,7 @@ export class Rounds {
   readonly #scene: CheckContext;
   /** Indexed by leader, then by responder. */
   readonly #answers: readonly Answers[][];
-  /** Traces from earlier versions have no acknowledgements, and are not checked. */
+  /** Whether the trace has acknowledgements. Rounds cannot be checked without them. */
   #isTold = false;
   /** A round confirms the leadership, or in Paxos finds the highest slot that may be decided. */
   purpose: Purpose = 'confirm';

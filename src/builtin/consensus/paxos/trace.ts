@@ -15,8 +15,7 @@ export type PaxosTrace =
       readonly ballot: Ballot;
       readonly slotOut: number;
       /**
-       * The delay in slots before a chosen configuration takes effect. Absent in traces from
-       * versions without reconfiguration.
+       * The delay in slots before a chosen configuration takes effect.
        */
       readonly window?: number;
       readonly slots: readonly number[];

@@ -7,26 +7,27 @@ import { BadInput } from '#packages/core/errors';
 import { type Candidate, sourceText, type Tree } from '../toolchain.ts';
 import { type Addresses, addressesOf } from './addresses.ts';
 import { type Container, containerOf, containersOf, textAt } from './compose.ts';
+import { composeProject, profilesOf } from './compose-config.ts';
 import { type Image, imageOf, kindOf } from './dockerfile.ts';
 import { fieldsOf } from './fields.ts';
 import { isOwn, type Program, programOf } from './program.ts';
 import { configFile, type Place, settingsOf } from './settings.ts';
+import { unevaluatedIn } from './shell.ts';
 
 export interface Deployment {
-  /** Relative to the project, as the other files are. */
+  /** Its path relative to the project, and its profile if it needs one. */
   readonly file: string;
   readonly candidate: Candidate;
   /** The services that are nodes. With only one, their identities and peers are not known. */
   readonly nodes: readonly string[];
   /** The services that run other programs of the project. */
   readonly omitted: readonly string[];
-  readonly envFiles: readonly string[];
   /** Whether it tells more than which program to run. */
   readonly isInformative: boolean;
   readonly fields: Readonly<Record<string, unknown>>;
   readonly addresses: Addresses;
-  /** Volumes whose paths seem to be fixed in the program. */
-  readonly fixedPaths: readonly string[];
+  /** What the draft could not evaluate or had to guess, each as the text of a TODO. */
+  readonly todos: readonly string[];
 }
 
 export interface Sought {
@@ -108,7 +109,29 @@ const namedFiles = (tree: Tree, { source }: Candidate): readonly string[] =>
 
 type Running = Program & { readonly container: Container };
 
-const isTool = /client|bench|load|test|\bcli\b|ctl\b|\bui\b|dashboard|frontend/i;
+const toolName = /client|bench|load|\bcli\b|ctl\b|\bui\b|dashboard|frontend/i;
+
+/**
+ * A service with `test` in its name is a tool beside nodes, but may be a node of a test cluster.
+ */
+function withoutTools(containers: readonly Container[]): readonly Container[] {
+  const own = containers.filter((one) => isOwn(one) && !toolName.test(one.name));
+  const plain = own.filter(({ name }) => !/test/i.test(name));
+  return plain.length > 1 || own.length - plain.length < 2 ? plain : own;
+}
+
+function todosOf(running: Running): readonly string[] {
+  const { container, words, env, isConditional, earlier = [] } = running;
+  const unevaluated = [...words, ...Object.values(env)].flatMap(unevaluatedIn);
+  return [
+    ...container.todos,
+    ...unevaluated.map((one) => `a value or placeholder for ${one}, which only a shell evaluates`),
+    ...earlier.map((one) => `check whether a node needs \`${one}\`, which its script runs first`),
+    ...(isConditional
+      ? ['check the command: the conditions of its script were not evaluated']
+      : []),
+  ];
+}
 
 /** Dissent's limit for a cluster. */
 const maxNodes = 25;
@@ -120,12 +143,10 @@ function deploymentOf(
   repository: string,
 ): Deployment | undefined {
   const { tree, candidates, protocol } = sought;
-  const running = containers
-    .filter(({ name }) => !isTool.test(name))
-    .flatMap((container): Running[] => {
-      const program = programOf({ tree, candidates, container });
-      return program ? [{ ...program, container }] : [];
-    });
+  const running = containers.flatMap((container): Running[] => {
+    const program = programOf({ tree, candidates, container });
+    return program ? [{ ...program, container }] : [];
+  });
   const [nodes = [], ...others] = [
     ...Map.groupBy(running, (one) => one.candidate.source).values(),
   ].sort((a, b) => b.length - a.length);
@@ -142,17 +163,21 @@ function deploymentOf(
     .map((word) => word.replaceAll('{', '{lbrace}'))
     .map((word, i, all) => (all[i - 1] === '-cp' ? word.replace(/^|:/g, '$&{home}/') : word));
   return {
-    file: relative(tree.root, file),
+    file,
     candidate,
     nodes: nodes.map(({ container }) => container.name),
     omitted: others.flat().map(({ container }) => container.name),
-    envFiles: [...new Set(nodes.flatMap(({ container }) => container.envFiles))].map((one) =>
-      relative(tree.root, one),
-    ),
     isInformative: nodes.length > 1 || settings.some((one) => one.settings.length > 0),
     fields: fieldsOf(program, settings, addresses),
     addresses,
-    fixedPaths: [...new Set(settings.flatMap(({ fixedPaths }) => fixedPaths))],
+    todos: [
+      ...new Set([
+        ...nodes.flatMap(todosOf),
+        ...settings
+          .flatMap(({ fixedPaths }) => fixedPaths)
+          .map((path) => `the arguments or \`env\` that move its volume ${path} to {dir}`),
+      ]),
+    ],
   };
 }
 
@@ -162,6 +187,35 @@ const whyUnused = (own: readonly Container[]): string => {
     ? `it has more than ${maxNodes} nodes`
     : `no program of this project was recognized in "${command.join(' ')}"`;
 };
+
+/** One way to start the project. */
+interface Setup {
+  readonly name: string;
+  readonly containers: readonly Container[];
+  readonly todos: readonly string[];
+}
+
+/**
+ * Returns what `docker compose up` starts or, if that is no cluster, also what each profile does.
+ */
+function setupsOf(
+  file: string,
+  name: string,
+  imageNamed: (image: string) => Image | undefined,
+): readonly Setup[] {
+  const setupOf = (profile?: string): Setup => {
+    const { model, unset } = composeProject(file, profile);
+    return {
+      name: profile === undefined ? name : `${name} (profile ${profile})`,
+      containers: withoutTools(containersOf(model, imageNamed)),
+      todos: unset.map((one) => `the value of \${${one}}, which is not set and so left empty`),
+    };
+  };
+  const usual = setupOf();
+  return usual.containers.length > 1
+    ? [usual]
+    : [usual, ...profilesOf(file).map((one) => setupOf(one))];
+}
 
 /** A cluster is preferred to one container. `problems` are the files that could not be used. */
 export function findDeployment(given: Sought): {
@@ -180,13 +234,17 @@ export function findDeployment(given: Sought): {
   const problems: string[] = [];
   const found = files.flatMap((file) => {
     try {
-      const containers = dockerfiles.includes(file)
-        ? [containerOf('', {}, imageAt(file, root))]
-        : containersOf(file, imageNamed);
-      const deployment = deploymentOf(file, containers, sought, around.at(-1) ?? root);
-      const own = containers.filter((one) => isOwn(one) && !isTool.test(one.name));
-      if (deployment === undefined && own.length > 1) throw new BadInput(whyUnused(own));
-      return deployment ?? [];
+      const name = relative(root, file);
+      const setups = dockerfiles.includes(file)
+        ? [{ name, containers: [containerOf('', {}, imageAt(file, root))], todos: [] }]
+        : setupsOf(file, name, imageNamed);
+      const deployments = setups.flatMap((setup) => {
+        const one = deploymentOf(setup.name, setup.containers, sought, around.at(-1) ?? root);
+        return one ? { ...one, todos: [...setup.todos, ...one.todos] } : [];
+      });
+      const cluster = setups.find(({ containers }) => containers.length > 1);
+      if (deployments.length === 0 && cluster) throw new BadInput(whyUnused(cluster.containers));
+      return deployments;
     } catch (error) {
       if (!(error instanceof BadInput)) throw error;
       problems.push(`${relative(root, file)} was not used: ${error.message}`);
@@ -196,6 +254,9 @@ export function findDeployment(given: Sought): {
   const size = ({ nodes }: Deployment): number => Math.min(nodes.length, 3);
   const rank = ({ candidate, isInformative }: Deployment): number =>
     2 * Number(candidate.source === given.candidates[0]?.source) + Number(isInformative);
-  const [deployment] = found.toSorted((a, b) => size(b) - size(a) || rank(b) - rank(a));
-  return { deployment, problems };
+  const [best, ...others] = found.toSorted((a, b) => size(b) - size(a) || rank(b) - rank(a));
+  const alternatives = others
+    .filter(({ nodes }) => nodes.length > 1)
+    .map(({ file }) => `check that you mean this cluster, and not that of ${file}`);
+  return { deployment: best && { ...best, todos: [...alternatives, ...best.todos] }, problems };
 }

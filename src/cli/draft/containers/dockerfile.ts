@@ -2,14 +2,9 @@
 
 import { statSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
-import {
-  assignments,
-  commandsIn,
-  expanded,
-  logicalLines,
-  shellWords,
-  type Variables,
-} from './shell.ts';
+import type * as DockerfileAst from 'dockerfile-ast';
+import { requirePackage } from '#packages/core/require-package';
+import { assignments, commandsIn, expanded, shellWords, type Variables } from './shell.ts';
 
 /** A file or folder that is copied or mounted. */
 export interface Copy {
@@ -87,14 +82,11 @@ export interface Build {
 
 /** A source may be a folder, whose contents are copied, or a file or pattern within one. */
 function copiesOf(
-  words: readonly string[],
+  paths: readonly string[],
   { workdir }: Image,
   context: string,
-  stages: ReadonlyMap<string, Image>,
+  stage: Image | undefined,
 ): readonly Copy[] {
-  const name = words.find((word) => word.startsWith('--from='))?.slice('--from='.length);
-  const stage = name === undefined ? undefined : (stages.get(name.toLowerCase()) ?? emptyImage);
-  const paths = words.filter((word) => !word.startsWith('--'));
   const to = posix.resolve(workdir, paths.at(-1) ?? '.');
   return paths.slice(0, -1).flatMap((path) => {
     const source = path.replace(/[^/]*\*[^/]*$/, '');
@@ -135,27 +127,52 @@ function changeOf(
   }
 }
 
-/** The image of the target stage, by default the last. */
+interface Instruction {
+  readonly keyword: string;
+  /** Its arguments without flags, with continued lines joined. */
+  readonly rest: string;
+  /** The value of `--from`. */
+  readonly from: string | undefined;
+}
+
+function instructionsIn(text: string): readonly Instruction[] {
+  const { DockerfileParser, Copy } = requirePackage('dockerfile-ast') as typeof DockerfileAst;
+  return DockerfileParser.parse(text)
+    .getInstructions()
+    .map((one) => ({
+      keyword: one.getKeyword(),
+      rest: one.getArgumentsContent() ?? '',
+      from: one instanceof Copy ? (one.getFromFlag()?.getValue() ?? undefined) : undefined,
+    }));
+}
+
+/** Returns the image of the target stage, by default the last. Throws BadInput. */
 export function imageOf(text: string, { context, target, args = {} }: Build): Image {
   const stages = new Map<string, Image>();
   let [image, names, defaults, count] = [emptyImage, [] as string[], {} as Variables, 0];
-  for (const line of logicalLines(text)) {
-    const [, first = '', rest = ''] = /^(\S+)\s*(.*)$/s.exec(line) ?? [];
-    const keyword = first.toUpperCase();
-    const filled = expanded(rest, { ...defaults, ...args, ...image.env });
+  let isCmdInherited = false;
+  for (const { keyword, rest, from } of instructionsIn(text)) {
+    const variables = { ...defaults, ...args, ...image.env };
+    const filled = expanded(rest, variables);
     const words = jsonWords(filled) ?? shellWords(filled);
     if (keyword === 'FROM') {
-      const [base = '', , name] = words
-        .filter((word) => !word.startsWith('--'))
-        .map((word) => word.toLowerCase());
+      const [base = '', , name] = words.map((word) => word.toLowerCase());
       image = stages.get(base) ?? emptyImage;
       names = [String(count++), ...(name ? [name] : [])];
+      isCmdInherited = true;
     } else if (keyword === 'ARG') defaults = { ...defaults, ...assignments(words) };
     else if (keyword === 'RUN')
       image = { ...image, runs: [...image.runs, ...commandsIn(filled).map(shellWords)] };
-    else if (keyword === 'COPY' || keyword === 'ADD')
-      image = { ...image, copies: [...copiesOf(words, image, context, stages), ...image.copies] };
-    else image = { ...image, ...changeOf(keyword, rest, image, words) };
+    else if (keyword === 'COPY' || keyword === 'ADD') {
+      const name = from && expanded(from, variables).toLowerCase();
+      const stage = name === undefined ? undefined : (stages.get(name) ?? emptyImage);
+      // A here-document has no source in the project.
+      const copies = rest.startsWith('<<') ? [] : copiesOf(words, image, context, stage);
+      image = { ...image, copies: [...copies, ...image.copies] };
+    } else image = { ...image, ...changeOf(keyword, rest, image, words) };
+    if (keyword === 'CMD') isCmdInherited = false;
+    // Docker drops the arguments that were meant for the base image's entry point.
+    if (keyword === 'ENTRYPOINT' && isCmdInherited) image = { ...image, cmd: [] };
     for (const name of names) stages.set(name, image);
   }
   return stages.get(target?.toLowerCase() ?? '') ?? image;

@@ -143,13 +143,13 @@ function matchOf(search: Search, words: readonly string[]): Match {
 }
 
 /** `npm start` as the command that it runs. */
-function withoutNpm(tree: Tree, { words, env }: Launch): Launch {
-  const [tool = '', ...rest] = words;
+function withoutNpm(tree: Tree, launch: Launch): Launch {
+  const [tool = '', ...rest] = launch.words;
   const [name = '', ...args] = rest.filter((word) => word !== 'run' && word !== '--');
   const line = tableAt(tableIn(tree, 'package.json'), 'scripts')[name];
   return /^(?:npm|pnpm|yarn)$/.test(tool) && typeof line === 'string'
-    ? { words: ['sh', '-c', `${line} "$@"`, name, ...args], env }
-    : { words, env };
+    ? { ...launch, words: ['sh', '-c', `${line} "$@"`, name, ...args] }
+    : launch;
 }
 
 /** Undefined if the container runs something else. */
@@ -166,5 +166,5 @@ export function programOf(search: Search): Program | undefined {
   const launch = unwrapped(withoutNpm(tree, unwrapped(start, scriptAt)), scriptAt);
   const [candidate, words] = matchOf(search, launch.words);
   const { HOSTNAME: _, ...own } = launch.env;
-  return candidate && { candidate, words, env: 'HOSTNAME' in env ? launch.env : own };
+  return candidate && { ...launch, candidate, words, env: 'HOSTNAME' in env ? launch.env : own };
 }

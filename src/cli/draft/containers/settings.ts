@@ -160,6 +160,6 @@ export function settingsOf(container: Container, launch: Launch, place: Place): 
     config: { ...paths.config, ...Object.fromEntries(implicit) },
     settings: paths.settings,
     needsCwd: !hasDir || implicit.length > 0 || unused.some(isRelative),
-    fixedPaths: hasDir ? [] : unused.filter((one) => container.workdir === '/' || !isRelative(one)),
+    fixedPaths: unused.filter((one) => container.workdir === '/' || !isRelative(one)),
   };
 }

@@ -231,7 +231,7 @@ export async function namespaceNetwork(
     description: `${layer.description}, network namespaces`,
     links: request.mayBypassProxies ? provenLinks(faults, evidence) : faults,
     clients: layer.clients,
-    clientLine: layer.clientLine,
+    setClientLine: layer.setClientLine,
     meters: { ...layer.meters, links: linkMeter(evidence) },
     evidence,
     power: request.halfOpen ? power : undefined,

@@ -61,6 +61,20 @@ function mergedFields(
 }
 
 /**
+ * Returns the later mappings without their values if the known ones describe a register for each
+ * key, as in CASPaxos. A run with few updates of a key looks like one decree, and cannot refute
+ * that.
+ */
+function withoutRegisterValues(known: Inferred, mappings: Later['mappings']): Later['mappings'] {
+  const isRegister = listOf(known, 'accept').some(
+    ({ group, slot, value }) => group && !slot && !value,
+  );
+  if (!isRegister) return mappings;
+  const { accept = [], decide: _decide, ...others } = mappings;
+  return { ...others, accept: [accept].flat().map(({ value: _value, ...one }) => one) };
+}
+
+/**
  * Returns the mapping with the messages and fields that it lacks, or undefined if it lacks none. A
  * run with many faults may mislead the inference. So nothing is removed, and nothing is added if
  * the two disagree about a type of message.
@@ -71,9 +85,10 @@ export function extended(known: Inferred, later: Later): Inferred | undefined {
   const all = Object.values(messages).flat() as MessageMapping[];
   const isKnown = ({ type }: MessageMapping): boolean => all.some((one) => one.type === type);
   if (!(Object.values(later.mappings).flat() as MessageMapping[]).some(isKnown)) return undefined;
-  for (const kind of Object.keys(later.mappings) as MessageKey[]) {
+  const mappings = withoutRegisterValues(known, later.mappings);
+  for (const kind of Object.keys(mappings) as MessageKey[]) {
     const own = [messages[kind] ?? []].flat();
-    for (const one of [later.mappings[kind] ?? []].flat()) {
+    for (const one of [mappings[kind] ?? []].flat()) {
       const at = own.findIndex(({ type }) => type === one.type);
       const same = own[at];
       if (same && !agree(same, one)) return undefined;

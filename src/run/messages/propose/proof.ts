@@ -164,7 +164,7 @@ function excusesUnder(
   const reader = new MessageReader(
     mapped,
     (_, { violation }) => {
-      hasFired ||= violation !== undefined;
+      hasFired ||= violation?.rule === rule;
     },
     // Whether quorums may be flexible does not depend on the mapping.
     { skipRules, toleratesMinority: true },

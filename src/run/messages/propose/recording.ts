@@ -1,5 +1,6 @@
 /** The decoded messages of a run, which can be read again with any mapping. */
 
+import { getOrCreate } from '#packages/core/maps';
 import type { CapturedWrite } from '../../../sim/runtime/net/capture.ts';
 import type { Receipt, SentMessage } from '../../../system-kind/messages/message.ts';
 import type { MessageReader } from '../../../system-kind/messages/reader.ts';
@@ -48,11 +49,22 @@ export function recordingOf(writes: readonly Write[], format: LiveFormat): Recor
   const diallers = new Map(
     writes.map(({ connection }) => [connection, connection === undefined ? undefined : {}]),
   );
+  const lastWrites = new Map(writes.map((one) => [`${one.connection} ${one.isResponse}`, one]));
+  const pending = new Map<string, (() => void)[]>();
   for (const [sentAt, write] of writes.slice(0, writesMax).entries()) {
     transit = { sentAt, arrivedAt: write.deliveredAfter };
     const { bytes, connection, isResponse, deliveredBytes } = write;
-    const arrive = decoder.onWrite(write, bytes, diallers.get(connection), isResponse);
-    if (deliveredBytes !== 0) arrive?.();
+    const dialler = diallers.get(connection);
+    const arrive = decoder.onWrite(write, bytes, dialler, isResponse);
+    const sender = `${connection} ${isResponse}`;
+    const arrivals = getOrCreate(pending, sender, () => []);
+    if (arrive && deliveredBytes !== 0) arrivals.push(arrive);
+    if (dialler && decoder.onEnd) {
+      // A capture does not say when a connection ends, so its last write stands for that.
+      if (lastWrites.get(sender) !== write) continue;
+      decoder.onEnd(dialler, isResponse === true);
+    }
+    for (const one of arrivals.splice(0)) one();
   }
   return { messages, undecoded: decoder.undecoded() };
 }

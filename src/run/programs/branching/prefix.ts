@@ -41,11 +41,11 @@ const clientFields = [
   'rate',
   'closedLoop',
   'bursts',
+  'aimsRequests',
   'operationsPerConnection',
   'opTimeoutMs',
   'longOpTimeoutMs',
   'sentinel',
-  'workloadVersion',
 ] as const;
 
 const without = (spec: TestSpec, fields: readonly (keyof TestSpec)[]) => ({
@@ -69,9 +69,9 @@ export function startOptionsOf({ startSeed, sim = defaultSimOptions }: TestSpec)
   };
 }
 
-/** Whether a job needs the nodes' events: for features, crash points or triggers. */
-export const watchesNodes = ({ findsFeatures, findsPoints, spec }: ProgramJob): boolean =>
-  findsFeatures || findsPoints || spec.schedule.flatMap(triggersOf).length > 0;
+/** Whether a job needs the nodes' events: for crash points or triggers. */
+export const watchesNodes = ({ findsPoints, spec }: ProgramJob): boolean =>
+  findsPoints || spec.schedule.flatMap(triggersOf).length > 0;
 
 /** Whether a job needs the nodes' disk calls: for crash points, or for a trigger before a call. */
 export const watchesDisks = ({ findsPoints, spec }: ProgramJob): boolean =>
@@ -81,12 +81,12 @@ export const watchesDisks = ({ findsPoints, spec }: ProgramJob): boolean =>
 const slackSeconds = 600;
 
 function startInputs(job: ProgramJob): unknown {
-  const { spec, stopsAtCrash, findsFeatures, findsPoints, coversLines, logsEvents } = job;
+  const { spec, stopsAtCrash, findsPoints, coversLines, logsEvents } = job;
   return [
     without(spec, [...planFields, ...clientFields]),
     [spec.startSeed ?? spec.seed, startOptionsOf(spec), spareNames(spec)],
     [watchesNodes(job), Math.floor(spec.time / slackSeconds)],
-    [stopsAtCrash, findsFeatures, findsPoints, coversLines, logsEvents, job.debug].map(Boolean),
+    [stopsAtCrash, findsPoints, coversLines, logsEvents, job.debug].map(Boolean),
   ];
 }
 

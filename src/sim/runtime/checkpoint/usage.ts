@@ -3,11 +3,10 @@
 import { fstatSync, readFileSync } from 'node:fs';
 import { availableParallelism, freemem, totalmem } from 'node:os';
 import host from 'node:process';
+import { sum } from '#packages/core/sum';
 import { sharedFiles } from '../native/memory/shared-files.ts';
 import { realProcesses } from '../native/shim/real-processes.ts';
 import { reclaimableBytes } from './page-cache.ts';
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
 
 const programPids = (): number[] => [...realProcesses].map(({ realPid }) => realPid);
 

@@ -1,4 +1,4 @@
-/** Virtual clocks behind `Date`, `performance` and `Intl`. */
+/** Virtual clocks behind `Date`, `Temporal`, `performance` and `Intl`. */
 
 import { current, running, virtualize } from '../kernel/running.ts';
 
@@ -11,6 +11,19 @@ function installDate(): void {
   });
   Date.prototype.constructor = virtual;
   globalThis.Date = virtual;
+}
+
+function installTemporal(): void {
+  // Node can be built without it.
+  if (typeof Temporal === 'undefined') return;
+  const { Now, Instant } = Temporal;
+  virtualize(Now, 'instant', () => Instant.fromEpochMilliseconds(Date.now()));
+  const zoned = (zone: Temporal.TimeZoneLike = Now.timeZoneId()): Temporal.ZonedDateTime =>
+    Now.instant().toZonedDateTimeISO(zone);
+  virtualize(Now, 'zonedDateTimeISO', zoned);
+  virtualize(Now, 'plainDateTimeISO', (zone?: string) => zoned(zone).toPlainDateTime());
+  virtualize(Now, 'plainDateISO', (zone?: string) => zoned(zone).toPlainDate());
+  virtualize(Now, 'plainTimeISO', (zone?: string) => zoned(zone).toPlainTime());
 }
 
 /** Without an argument, a date format reads the real clock. */
@@ -31,6 +44,7 @@ function installIntl(): void {
 
 export function installClocks(): void {
   installDate();
+  installTemporal();
   installIntl();
   virtualize(performance, 'now', () => current().uptimeMs());
   const { timeOrigin } = performance;

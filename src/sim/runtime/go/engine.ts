@@ -12,6 +12,8 @@ const flags = [
   '--no-wasm-loop-unrolling',
   '--no-wasm-loop-peeling',
   '--no-wasm-inlining',
+  // Without inlining, V8 allocates no call feedback, and would crash when it records some for this.
+  '--no-wasm-inlining-call-indirect',
 ];
 
 /** With the first flag, V8 is slow to free the memories of dead processes. */

@@ -32,7 +32,7 @@ export const programFrames = (frames: readonly Frame[]): readonly Frame[] =>
   frames.filter(isProgram);
 
 /** The first frame of a module whose path has a domain, or of `main`. */
-export const frameByName = (frames: readonly Frame[]): Frame | undefined =>
+const frameByName = (frames: readonly Frame[]): Frame | undefined =>
   frames.find(({ name }) => isProgram({ name, place: name })) ??
   frames.find(({ name }) => !/^(?:panic$|runtime\.|log\.)/.test(name));
 

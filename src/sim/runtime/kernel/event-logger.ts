@@ -3,9 +3,12 @@
 import type { LoggedEvent } from '#reports/trace/event-log';
 import type { SimTimeline } from '../../timeline.ts';
 
-type Details = {
-  readonly [Name in 'to' | 'write' | 'request' | 'change']?: LoggedEvent[Name] | undefined;
-};
+type Detail = 'to' | 'write' | 'bytes' | 'wireBytes' | 'request' | 'change';
+
+type Details = { readonly [Name in Detail]?: LoggedEvent[Name] | undefined };
+
+/** Receives an event. The result receives the latency of a message when it is delivered. */
+export type OnEvent = (event: LoggedEvent) => (latencyNs: number) => void;
 
 /** The result is called when a message has been delivered. */
 export type RecordEvent = (
@@ -16,8 +19,8 @@ export type RecordEvent = (
 ) => () => void;
 
 export const eventLogger =
-  (timeline: SimTimeline, onEvent: (event: LoggedEvent) => void): RecordEvent =>
-  (node, kind, text, { to, write, request, change } = {}) => {
+  (timeline: SimTimeline, onEvent: OnEvent): RecordEvent =>
+  (node, kind, text, { to, write, bytes, wireBytes, request, change } = {}) => {
     const timeNs = timeline.nowNs();
     const event: LoggedEvent = {
       timeNs,
@@ -26,11 +29,11 @@ export const eventLogger =
       text,
       ...(to && { to }),
       ...(change && { change }),
+      ...(bytes !== undefined && { bytes }),
     };
     if (write !== undefined) event.write = write;
     if (request !== undefined) event.request = request;
-    onEvent(event);
-    return () => {
-      event.latencyNs = timeline.nowNs() - timeNs;
-    };
+    if (wireBytes !== undefined) event.wireBytes = wireBytes;
+    const delivered = onEvent(event);
+    return () => delivered(timeline.nowNs() - timeNs);
   };

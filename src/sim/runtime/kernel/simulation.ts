@@ -3,7 +3,6 @@
 import { crc32 } from 'node:zlib';
 import type { AssertionLog } from '#checkers/assertions';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
-import type { LoggedEvent } from '#reports/trace/event-log';
 import { mixName } from '../../mix.ts';
 import type { Environment } from '../../options.ts';
 import { SimTimeline } from '../../timeline.ts';
@@ -11,7 +10,7 @@ import { TraceHash } from '../../trace-hash.ts';
 import { TcpNetwork } from '../net/network.ts';
 import type { SimLog } from '../node-log.ts';
 import { cannotSimulate } from './escapes.ts';
-import { eventLogger, type RecordEvent } from './event-logger.ts';
+import { eventLogger, type OnEvent, type RecordEvent } from './event-logger.ts';
 import { Machine } from './machine.ts';
 import { VirtualProcess } from './process.ts';
 import { running } from './running.ts';
@@ -27,7 +26,9 @@ export interface SimulationOptions {
   readonly halfOpen?: boolean | undefined;
   readonly diskProfile?: DiskProfile | undefined;
   /** Receives output, messages and process changes. Has no effect on the run. */
-  readonly onEvent?: ((event: LoggedEvent) => void) | undefined;
+  readonly onEvent?: OnEvent | undefined;
+  /** A directory to which long logs and event lists move. Has no effect on the run. */
+  readonly spool?: string | undefined;
 }
 
 /** Something that a node did, on which a fault can be triggered. */
@@ -64,6 +65,7 @@ export class Simulation {
   readonly harness: VirtualProcess;
   /** Undefined when no event log is kept. For a message, call the result when it is delivered. */
   readonly record: RecordEvent | undefined;
+  readonly spool: string | undefined;
   /** Overrides the environment of every node. Set it before they start. */
   nodeEnv: Readonly<Record<string, string>> | undefined;
   busyLoop: BusyLoop | undefined;
@@ -107,7 +109,15 @@ export class Simulation {
   #reason: { readonly error: unknown } | undefined;
   #isFrozen = false;
 
-  constructor({ seed, environment, halfOpen = true, diskProfile, onEvent }: SimulationOptions) {
+  constructor({
+    seed,
+    environment,
+    halfOpen = true,
+    diskProfile,
+    onEvent,
+    spool,
+  }: SimulationOptions) {
+    this.spool = spool;
     this.#seed = seed;
     this.#diskProfile = diskProfile;
     this.environment = environment;

@@ -49,7 +49,7 @@ function transform(file: string, source: string, options: TransformOptions) {
     // Without an extension, or esbuild would treat every imported file as CommonJS.
     sourcefile: 'source',
     loader: loaderOf(file),
-    target: 'node24',
+    target: 'node26',
     charset: 'utf8',
     // Moves imports to the top, where they take effect.
     treeShaking: true,

@@ -45,7 +45,7 @@ export function zlibModule(): Exports {
   const host = hostModule('zlib');
   const twins = Object.keys(host).filter((name) => `${name}Sync` in host);
   return addTwins(
-    refusingModule('zlib', (name) => name !== 'crc32'),
+    refusingModule('zlib', (name) => !name.startsWith('crc32')),
     host,
     twins,
   );

@@ -52,6 +52,8 @@ export function handleEvent(thread: Thread, kind: number, a: number, b: number):
   switch (kind) {
     case event.cpuid:
       return cpu.emulateCpuid?.(thread.guest.channel, a, b);
+    case event.hotCall:
+      return cpu.rewriteCall?.(thread.guest, a, b);
     case event.fatalSignal:
       return takeDefaultAction(thread, a, b);
     case event.stall:

@@ -1,5 +1,7 @@
 /** Keeps the bytes that nodes send to each other. It has no effect on the run. */
 
+import type { LoggedEvent } from '#reports/trace/event-log';
+
 /** A stream can only be decoded from its start, so the earliest writes are kept. */
 export const captureLimits = { bytes: 64 * 2 ** 20, writes: 250_000 };
 
@@ -12,8 +14,6 @@ export interface CapturedWrite {
   /** Whether the sender accepted the connection. */
   readonly isResponse: boolean;
   readonly bytes: Uint8Array;
-  /** The size on the network, if Dissent's transport wraps `bytes` in an envelope. */
-  readonly wireBytes?: number;
   deliveredBytes: number;
   /** How many writes had been captured when its first bytes arrived. */
   deliveredAfter?: number;
@@ -36,23 +36,40 @@ export type WriteListener = (
   isResponse?: boolean,
 ) => (() => void) | undefined;
 
+/** How the event of a write refers to its bytes. It has none of these if the capture is full. */
+export type WriteReference = Pick<LoggedEvent, 'write' | 'bytes' | 'wireBytes'>;
+
 export class MessageCapture implements Captured {
   readonly writes: CapturedWrite[] = [];
   isFull = false;
+  readonly #logsDatagrams: boolean;
   readonly #connections = new WeakMap<object, number>();
   #lastConnection = 0;
   #bytes = 0;
 
-  /** Returns the index in `writes`, unless it is full. `dialler` is the end that connected. */
+  /**
+   * With `logsDatagrams`, the bytes of a datagram go into its event instead of `writes`. A datagram
+   * can be decoded alone, so a long run need not hold them all at once.
+   */
+  constructor(logsDatagrams = false) {
+    this.#logsDatagrams = logsDatagrams;
+  }
+
+  /** `dialler` is the end that connected, unless the write is a datagram. */
   add(
-    { from, to, wireBytes }: Pick<CapturedWrite, 'from' | 'to' | 'wireBytes'>,
+    { from, to, wireBytes }: Pick<CapturedWrite, 'from' | 'to'> & WriteReference,
     bytes: Uint8Array,
     dialler?: object,
     isResponse = false,
-  ): number | undefined {
+  ): WriteReference {
     this.#bytes += bytes.length;
     this.isFull ||= this.#bytes > captureLimits.bytes || this.writes.length >= captureLimits.writes;
-    if (this.isFull) return undefined;
+    if (this.isFull) return {};
+    const size = wireBytes === undefined ? {} : { wireBytes };
+    if (this.#logsDatagrams && !dialler) {
+      const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+      return { bytes: view.toString('base64'), ...size };
+    }
     if (dialler && !this.#connections.has(dialler)) {
       this.#connections.set(dialler, ++this.#lastConnection);
     }
@@ -60,7 +77,7 @@ export class MessageCapture implements Captured {
     // The receiver may change its buffer, and Buffer's pool is shared with Node programs.
     const copy = new Uint8Array(bytes);
     const write = { from, to, connection, isResponse, bytes: copy, deliveredBytes: 0 };
-    return this.writes.push(wireBytes === undefined ? write : { ...write, wireBytes }) - 1;
+    return { write: this.writes.push(write) - 1, ...size };
   }
 
   delivered(index: number, bytes: number): void {

@@ -64,6 +64,8 @@ export class Endpoint implements Sender, TimedConnection {
   #isWaking = false;
   /** The machine has dropped the connection without telling the peer. */
   #isForgotten = false;
+  /** The request of `connect`, which is retransmitted until its response is on the way. */
+  #syn: Payload | undefined;
 
   constructor(process: VirtualProcess, route: Route, back: Route, key: number) {
     const { network, timeline } = process.simulation;
@@ -100,8 +102,9 @@ export class Endpoint implements Sender, TimedConnection {
 
   /** `arrive` runs when the request reaches the other machine. */
   connect(arrive: () => void): void {
+    this.#syn = { kind: 'connect', arrive };
     if (this.route.cut === 'refuse') this.fail('ECONNREFUSED');
-    else this.#send({ kind: 'connect', arrive });
+    else this.#send(this.#syn);
   }
 
   accept(peer: Endpoint): void {
@@ -172,6 +175,10 @@ export class Endpoint implements Sender, TimedConnection {
     if (this.#hasSentFin || this.#isForgotten || this.error !== undefined) return;
     this.#hasSentFin = true;
     this.#send({ kind: 'fin' });
+    const { onShutdown } = this.#process.simulation.network;
+    const dialler = this.wasAccepted ? this.peer : this;
+    if (onShutdown && dialler)
+      this.#process.effect({ commit: () => onShutdown(dialler, this.wasAccepted) });
   }
 
   /** As in Linux, closing with unread data resets the connection. */
@@ -192,11 +199,18 @@ export class Endpoint implements Sender, TimedConnection {
     if (this.#process.isAuxiliary) return this.sever();
     const nowNs = this.#process.simulation.timeline.nowNs();
     const unsent = this.#flying.findIndex(({ leavesNs }) => leavesNs > nowNs);
-    if (unsent !== -1) this.#flying.length = unsent;
+    const lost = unsent === -1 ? [] : this.#flying.splice(unsent);
+    if (this.peer && lost.some(({ payload }) => payload.kind === 'accept'))
+      this.peer.#retransmitSyn();
     this.isClosed = true;
     this.timeouts.stop();
     this.#forget();
     this.#leaveRoute();
+  }
+
+  #retransmitSyn(): void {
+    this.peer = undefined;
+    if (this.#syn && !this.isClosed && this.error === undefined) this.#send(this.#syn);
   }
 
   probe(): void {

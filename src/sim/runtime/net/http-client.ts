@@ -20,6 +20,8 @@ const defaultIdleMs = 4000;
 const idleMarginMs = 2000;
 const keepAlive = { enable: true, initialDelay: 60_000 };
 
+export type Origin = Pick<URL, 'protocol' | 'host' | 'hostname' | 'port'>;
+
 /** The unused connections by host and port, the most recently used last. */
 const poolsOf = perProcess(() => new Map<string, Connection[]>());
 
@@ -32,7 +34,7 @@ class Connection {
   #exchange: Exchange | undefined;
   #idle: Timer | undefined;
 
-  constructor({ hostname, port }: URL, pool: Connection[]) {
+  constructor({ hostname, port }: Origin, pool: Connection[]) {
     const { network } = this.#process.simulation;
     const address = network.addressOf(hostname.replace(/^\[|\]$/g, ''));
     this.#pool = pool;
@@ -97,8 +99,8 @@ class Connection {
   }
 }
 
-function connectionTo(url: URL): Connection {
-  if (url.protocol !== 'http:') refuse(`TLS (${url.origin})`);
+function connectionTo(url: Origin): Connection {
+  if (url.protocol !== 'http:') refuse(`TLS (${url.protocol}//${url.host})`);
   const pools = poolsOf();
   const pool = pools.get(url.host) ?? [];
   pools.set(url.host, pool);
@@ -123,7 +125,7 @@ export class Exchange {
   #isSent = false;
 
   /** `headers`: complete lines, which must frame the body. */
-  constructor(url: URL, method: string, path: string, headers: string) {
+  constructor(url: Origin, method: string, path: string, headers: string) {
     this.response = new HttpResponse(method);
     this.#head = `${method} ${path} HTTP/1.1\r\nhost: ${url.host}\r\n${headers}\r\n`;
     this.#connection = connectionTo(url);

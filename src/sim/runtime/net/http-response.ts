@@ -1,15 +1,50 @@
 /** An HTTP/1.1 response as `fetch` receives it, and its incremental parser (RFC 9112). */
 
+import { memoized } from '#packages/core/memoized';
+
 /** As in Node. */
 const maxHeadBytes = 16 * 1024;
 
 const statusLine = /^HTTP\/1\.([01]) (\d{3})(?: (.*))?$/;
+const [lineEnd, headEnd] = [Buffer.from('\r\n'), Buffer.from('\r\n\r\n')];
 const nothing: Buffer = Buffer.alloc(0);
 
 const invalid = (what: string): Error =>
   Object.assign(new Error(`Response does not match the HTTP/1.1 protocol (${what})`), {
     name: 'HTTPParserError',
   });
+
+interface Head {
+  readonly status: number;
+  readonly statusText: string;
+  readonly rawHeaders: readonly string[];
+  /** By name, in lower case. */
+  readonly fields: ReadonlyMap<string, string>;
+  readonly closes: boolean;
+  readonly idleMs: number | undefined;
+}
+
+/** A server repeats few heads. */
+const parseHead = memoized((text): Head | 'interim' => {
+  const [first = '', ...lines] = text.split('\r\n');
+  const [, minorVersion, code, statusText = ''] = statusLine.exec(first) ?? [];
+  const status = Number(code);
+  if (code === undefined || status === 101) throw invalid('invalid status line');
+  if (status < 200) return 'interim';
+  const fields = new Map<string, string>();
+  const rawHeaders: string[] = [];
+  for (const line of lines) {
+    const colon = line.indexOf(':');
+    if (colon < 1) throw invalid('invalid header');
+    const [name, value] = [line.slice(0, colon), line.slice(colon + 1).trim()];
+    rawHeaders.push(name, value);
+    fields.set(name.toLowerCase(), value);
+  }
+  const closes = /close/i.test(fields.get('connection') ?? (minorVersion === '1' ? '' : 'close'));
+  const seconds = /timeout=(\d+)/.exec(fields.get('keep-alive') ?? '')?.[1];
+  const idleMs = seconds === undefined ? undefined : 1000 * Number(seconds);
+  return { status, statusText, rawHeaders, fields, closes, idleMs };
+});
 
 /** What the parser expects next. */
 type Part = 'head' | 'body' | 'chunk-size' | 'chunk' | 'chunk-end' | 'trailer' | 'nothing';
@@ -19,7 +54,7 @@ export class HttpResponse {
   status = 0;
   statusText = '';
   /** Names and values, alternating. */
-  rawHeaders: string[] = [];
+  rawHeaders: readonly string[] = [];
   contentEncoding: string | undefined;
   /** The unread chunks of the body. */
   readonly chunks: Buffer[] = [];
@@ -70,12 +105,12 @@ export class HttpResponse {
 
   /** Returns `at` if the head or line is incomplete. */
   #readText(input: Buffer, at: number): number {
-    const delimiter = this.#expected === 'head' ? '\r\n\r\n' : '\r\n';
-    const end = input.indexOf(delimiter, at, 'latin1');
+    const delimiter = this.#expected === 'head' ? headEnd : lineEnd;
+    const end = input.indexOf(delimiter, at);
     if ((end === -1 ? input.length : end) - at > maxHeadBytes) throw invalid('header overflow');
     if (end === -1) return at;
     const text = end === at ? '' : input.toString('latin1', at, end);
-    if (this.#expected === 'head') this.#onHead(text.split('\r\n'));
+    if (this.#expected === 'head') this.#onHead(parseHead(text));
     else this.#onLine(text);
     return end + delimiter.length;
   }
@@ -91,27 +126,15 @@ export class HttpResponse {
     } else if (line === '') this.#expected = 'nothing';
   }
 
-  #onHead([first = '', ...lines]: readonly string[]): void {
-    const [, minorVersion, code, statusText = ''] = statusLine.exec(first) ?? [];
-    const status = Number(code);
-    if (code === undefined || status === 101) throw invalid('invalid status line');
-    if (status < 200) return;
-    const fields = new Map<string, string>();
-    for (const line of lines) {
-      const colon = line.indexOf(':');
-      if (colon < 1) throw invalid('invalid header');
-      const [name, value] = [line.slice(0, colon), line.slice(colon + 1).trim()];
-      this.rawHeaders.push(name, value);
-      fields.set(name.toLowerCase(), value);
-    }
-    this.#frame(status, fields);
-    const connection = fields.get('connection') ?? (minorVersion === '1' ? '' : 'close');
-    this.keepsAlive = !/close/i.test(connection) && Number.isFinite(this.#leftBytes);
-    const seconds = /timeout=(\d+)/.exec(fields.get('keep-alive') ?? '')?.[1];
-    this.idleMs = seconds === undefined ? undefined : 1000 * Number(seconds);
-    this.contentEncoding = fields.get('content-encoding');
-    this.statusText = statusText;
-    this.status = status;
+  #onHead(head: Head | 'interim'): void {
+    if (head === 'interim') return;
+    this.#frame(head.status, head.fields);
+    this.keepsAlive = !head.closes && Number.isFinite(this.#leftBytes);
+    this.idleMs = head.idleMs;
+    this.contentEncoding = head.fields.get('content-encoding');
+    this.rawHeaders = head.rawHeaders;
+    this.statusText = head.statusText;
+    this.status = head.status;
   }
 
   /** Decides how the body ends. */

@@ -2,6 +2,7 @@
 
 import type { Agent } from 'node:http';
 import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
+import type { Dispatcher } from 'undici';
 import { perProcess, virtualize } from '../kernel/running.ts';
 import { Exchange } from './http-client.ts';
 import { connectHttp2 } from './http2/connect.ts';
@@ -24,14 +25,10 @@ interface DispatchOptions {
   readonly body: AsyncIterable<Uint8Array> | null;
 }
 
+type Controller = Dispatcher.DispatchController;
+
 /** The interface through which Node's `fetch` receives a response. */
-interface DispatchHandler {
-  onConnect(abort: (error?: Error) => void): void;
-  onHeaders(status: number, headers: Buffer[], resume: () => void, text: string): void;
-  onData(bytes: Buffer): void;
-  onComplete(trailers: []): void;
-  onError(error: unknown): void;
-}
+type DispatchHandler = Required<Dispatcher.DispatchHandler>;
 
 /** `fetch` would decompress through a zlib stream, on the thread pool. */
 const decoders: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
@@ -40,8 +37,26 @@ const decoders: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
   br: brotliDecompressSync,
 };
 
+/** The response is buffered, so it needs no backpressure. */
+function controllerOf(exchange: Exchange): Controller {
+  const controller = {
+    aborted: false,
+    paused: false,
+    reason: null as Error | null,
+    abort(reason: Error): void {
+      Object.assign(controller, { aborted: true, reason });
+      exchange.abort(reason);
+    },
+    pause(): void {},
+    resume(): void {},
+  };
+  return controller;
+}
+
 function forward(exchange: Exchange, handler: DispatchHandler): void {
   const { response } = exchange;
+  const controller = controllerOf(exchange);
+  const fail = (error: unknown): void => handler.onResponseError(controller, error as Error);
   let hasHead = false;
   exchange.onChange = () => {
     const { status, statusText, rawHeaders, contentEncoding = '', chunks } = response;
@@ -50,20 +65,23 @@ function forward(exchange: Exchange, handler: DispatchHandler): void {
       hasHead = true;
       const isKept = (_: string, i: number): boolean =>
         decode === undefined || !/^content-encoding$/i.test(rawHeaders[i - (i % 2)] ?? '');
-      const headers = rawHeaders.filter(isKept).map((text) => Buffer.from(text, 'latin1'));
-      handler.onHeaders(status, headers, () => undefined, statusText);
+      // `fetch` reads these, and not the parsed headers.
+      controller.rawHeaders = rawHeaders.filter(isKept).map((text) => Buffer.from(text, 'latin1'));
+      handler.onResponseStart(controller, status, {}, statusText);
     }
-    if (decode === undefined) for (const chunk of chunks.splice(0)) handler.onData(chunk);
-    if (exchange.failure !== undefined) return handler.onError(exchange.failure.error);
+    if (decode === undefined)
+      for (const chunk of chunks.splice(0)) handler.onResponseData(controller, chunk);
+    if (exchange.failure !== undefined) return fail(exchange.failure.error);
     if (!response.isComplete) return;
     try {
-      if (decode && chunks.length > 0) handler.onData(decode(Buffer.concat(chunks)));
+      if (decode && chunks.length > 0)
+        handler.onResponseData(controller, decode(Buffer.concat(chunks)));
     } catch (error) {
-      return handler.onError(error);
+      return fail(error);
     }
-    handler.onComplete([]);
+    handler.onResponseEnd(controller, {});
   };
-  handler.onConnect((error) => exchange.abort(error));
+  handler.onRequestStart(controller, undefined);
   if (response.status !== 0) exchange.onChange();
 }
 

@@ -25,7 +25,7 @@ import type { Machine } from '../kernel/machine.ts';
 import type { VirtualProcess } from '../kernel/process.ts';
 import { running } from '../kernel/running.ts';
 import type { Simulation } from '../kernel/simulation.ts';
-import type { MessageCapture, WriteListener } from './capture.ts';
+import type { MessageCapture, WriteListener, WriteReference } from './capture.ts';
 import { Endpoint } from './endpoint.ts';
 import { holdConnections } from './hold.ts';
 import { Route } from './route.ts';
@@ -58,6 +58,8 @@ export class TcpNetwork implements FaultyLinks {
   /** Set it before the nodes start. It needs an event log. */
   capture: MessageCapture | undefined;
   onWrite: WriteListener | undefined;
+  /** Sees each direction of a connection end. `dialler` is the end that connected. */
+  onShutdown: ((dialler: object, isResponse: boolean) => void) | undefined;
   /** Called when a node writes to a node. */
   onSend: ((node: string) => void) | undefined;
   readonly #simulation: Simulation;
@@ -216,7 +218,7 @@ export class TcpNetwork implements FaultyLinks {
     const { from, to } = route;
     route.sentBytes += bytes.length;
     if (from === monitorName || to === monitorName) return undefined;
-    let write: number | undefined;
+    let captured: WriteReference | undefined;
     let onArrival: (() => void) | undefined;
     if (this.#hosts.has(from) && this.#hosts.has(to)) {
       this.onSend?.(from);
@@ -224,10 +226,14 @@ export class TcpNetwork implements FaultyLinks {
       this.traffic.bytes += bytes.length;
       const isResponse = sender?.wasAccepted;
       const dialler = isResponse ? sender?.peer : sender;
-      write = this.capture?.add(route, bytes, dialler, isResponse);
+      captured = this.capture?.add(route, bytes, dialler, isResponse);
       onArrival = this.onWrite?.(route, bytes, dialler, isResponse);
     }
-    const logDelivery = this.#simulation.record?.(from, 'message', printable(bytes), { to, write });
+    const logDelivery = this.#simulation.record?.(from, 'message', printable(bytes), {
+      to,
+      ...captured,
+    });
+    const write = captured?.write;
     if (write === undefined && onArrival === undefined) return logDelivery;
     return (size) => {
       logDelivery?.();

@@ -4,11 +4,19 @@
  * redirects and compression included, goes to Node's own implementation.
  */
 
-import { Exchange } from './http-client.ts';
+import { memoized } from '#packages/core/memoized';
+import { Exchange, type Origin } from './http-client.ts';
 import type { HttpResponse } from './http-response.ts';
 
+/** The parts of a URL, whose getters would cut each from its text again. */
+interface Target extends Origin {
+  readonly href: string;
+  /** With the query. */
+  readonly path: string;
+}
+
 export interface PlainRequest {
-  readonly url: URL;
+  readonly url: Target;
   readonly method: string;
   /** Complete lines. */
   readonly headers: string;
@@ -52,12 +60,20 @@ function plainHeaders(
   return lines + defaultHeaders + length;
 }
 
+/** Clients and status requests repeat few URLs. Returns false for one that is not plain. */
+const plainTarget = memoized((text): Target | false => {
+  const url = URL.parse(text);
+  if (url?.protocol !== 'http:' || url.username !== '' || url.password !== '') return false;
+  const { protocol, host, hostname, port, href, pathname, search } = url;
+  if (mayBeBlocked(port)) return false;
+  return { protocol, host, hostname, port, href, path: pathname + search };
+});
+
 /** Undefined unless the fast path would behave exactly as `fetch` does. */
 export function plainRequest(input: unknown, init: RequestInit): PlainRequest | undefined {
   const { method = 'GET', body, signal } = init;
-  const url = typeof input === 'string' || input instanceof URL ? URL.parse(String(input)) : null;
-  if (url?.protocol !== 'http:' || url.username !== '' || url.password !== '') return undefined;
-  if (mayBeBlocked(url.port)) return undefined;
+  const url = (typeof input === 'string' || input instanceof URL) && plainTarget(String(input));
+  if (!url) return undefined;
   if (!Object.keys(init).every((key) => plainOptions.has(key))) return undefined;
   if (signal !== undefined && (!(signal instanceof AbortSignal) || signal.aborted))
     return undefined;
@@ -203,7 +219,7 @@ export function plainFetch(
   isRetry = false,
 ): Promise<Response> {
   const { url, method, headers, signal, body } = plain;
-  const exchange = new Exchange(url, method, url.pathname + url.search, headers);
+  const exchange = new Exchange(url, method, url.path, headers);
   exchange.end(body);
   if (signal !== undefined) {
     const abort = (): void => exchange.abort(signal.reason);

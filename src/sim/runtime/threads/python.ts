@@ -8,13 +8,13 @@ import { ifReadable, limits, readable, type TargetMemory } from './target.ts';
 const python311 = {
   interpreter: 40, threads: 16, generations: 672, currentFrame: [56, 8], code: 32, previous: 48,
   owner: 69, firstLine: 72, bytecode: 184, ascii: 48, coroutineFrame: 80, coroutineState: 75,
-  hasStackPointer: false,
+  hasStackPointer: false, awaiting: 0xff, awaitedDepth: 1,
 };
 // biome-ignore format: a table
 const python312 = {
   interpreter: 40, threads: 72, generations: 136, currentFrame: [56, 0], code: 0, previous: 8,
   owner: 70, firstLine: 68, bytecode: 192, ascii: 40, coroutineFrame: 72, coroutineState: 67,
-  hasStackPointer: false,
+  hasStackPointer: false, awaiting: 0xff, awaitedDepth: 1,
 };
 // biome-ignore format: a table
 const python313 = {
@@ -27,26 +27,38 @@ const object = { type: 8, size: 16, bytes: 32, stringState: 32 } as const;
 const codeObject = { filename: 112, qualname: 128, linetable: 136 } as const;
 const interpreterFrame = { instruction: 56, stacktop: 64, localsplus: 72 } as const;
 const gc = {
-  firstGeneration: 24,
   generations: 3,
   generationBytes: 24,
   headBytes: 16,
   objectsMax: 2e6,
 } as const;
-const [nextThread, FRAME_OWNED_BY_CSTACK, awaiting] = [8, 3, 0xff];
+const [nextThread, FRAME_OWNED_BY_CSTACK] = [8, 3];
 
-/** In the `_Py_DebugOffsets` of 3.14, with which `_PyRuntime` begins. */
+/** In the `_Py_DebugOffsets` of 3.14 and 3.15, with which `_PyRuntime` begins. */
 const debugOffsets = { freeThreaded: 16, interpreter: 40, threads: 72, gc: 88, currentFrame: 208 };
 
+/** By minor version, what Dissent does not take from that table. */
+const describedReleases: Readonly<Record<number, Partial<Layout> & { firstGeneration: number }>> = {
+  14: { firstGeneration: 24 },
+  15: { firstGeneration: 8, awaiting: 2, awaitedDepth: 2 },
+};
+
 /** The interpreter's own table follows the changes of patch releases and platforms. */
-function python314({ word }: TargetMemory, runtime: number): Layout {
+function describedLayout(
+  { word }: TargetMemory,
+  runtime: number,
+  minor: number,
+): Layout | undefined {
+  const release = describedReleases[minor];
+  if (release === undefined) return undefined;
   const offset = (name: keyof typeof debugOffsets): number => word(runtime + debugOffsets[name]);
   if (offset('freeThreaded')) throw new Error('free-threaded CPython is not supported');
   return {
     ...python313,
+    ...release,
     interpreter: offset('interpreter'),
     threads: offset('threads'),
-    generations: offset('gc') + gc.firstGeneration,
+    generations: offset('gc') + release.firstGeneration,
     currentFrame: [offset('currentFrame')],
     owner: 74,
     bytecode: 208,
@@ -123,12 +135,14 @@ function tasksOf({ word, u8, i32 }: TargetMemory, layout: Layout, lists: number,
     .flatMap((head) => readable(linked(word(head), word, head), gc.objectsMax))
     .map((head) => head + gc.headBytes)
     .filter((at) => ifReadable(() => word(at + object.type)) === type)
-    .filter((at) => u8(at + layout.coroutineState) === awaiting);
-  // What a coroutine awaits is on top of its value stack.
+    .filter((at) => u8(at + layout.coroutineState) === layout.awaiting);
+  // What a coroutine awaits is on top of its value stack, or since 3.15 in the slot below.
   const awaitedBy = (at: number): number => {
     const frame = at + layout.coroutineFrame;
-    if (layout.hasStackPointer)
-      return untagged(ifReadable(() => word(word(frame + interpreterFrame.stacktop) - 8)) ?? 0);
+    if (layout.hasStackPointer) {
+      const slot = word(frame + interpreterFrame.stacktop) - 8 * layout.awaitedDepth;
+      return untagged(ifReadable(() => word(slot)) ?? 0);
+    }
     const top = i32(frame + interpreterFrame.stacktop) - 1;
     return word(frame + interpreterFrame.localsplus + 8 * top);
   };
@@ -145,8 +159,8 @@ function tasksOf({ word, u8, i32 }: TargetMemory, layout: Layout, lists: number,
 export function pythonStacks(memory: TargetMemory, addressOf: (name: string) => number): Stack[] {
   const { word, u8 } = memory;
   const minor = ifReadable(() => u8(addressOf('Py_Version') + 2)) ?? 0;
-  const layout = minor === 14 ? python314(memory, addressOf('_PyRuntime')) : layouts[minor];
-  if (layout === undefined) throw new Error('that needs CPython 3.11 to 3.14');
+  const layout = layouts[minor] ?? describedLayout(memory, addressOf('_PyRuntime'), minor);
+  if (layout === undefined) throw new Error('that needs CPython 3.11 to 3.15');
   const interpreter = word(addressOf('_PyRuntime') + layout.interpreter);
   const stackOf = (kind: Stack['kind'], addresses: Iterable<number>): Stack => ({
     kind,

@@ -11,8 +11,8 @@ export interface Engine {
     module: object,
     imports: object,
   ) => { readonly exports: { memory: { buffer: ArrayBuffer }; _start: () => void } };
-  /** JavaScript Promise Integration: missing in early versions of Node 24. */
-  readonly Suspending?: new (
+  /** JavaScript Promise Integration. */
+  readonly Suspending: new (
     call: (...args: never[]) => unknown,
   ) => object;
   promising(call: () => void): () => Promise<void>;

@@ -46,11 +46,6 @@ function compile(file: string): object {
 export function startWasi(process: VirtualProcess, command: WasiCommand): (text: string) => void {
   const { file, args, env, delayMs } = command;
   const { Suspending } = WebAssembly;
-  if (Suspending === undefined) {
-    throw new BadInput(
-      'this version of Node cannot suspend WebAssembly (JSPI).\nnext: use the latest release of Node 24, or a newer one',
-    );
-  }
   const module = modules.get(file) ?? outside(() => compile(file));
   modules.set(file, module);
   const environment = Object.entries(env).map(([name, value]) => `${name}=${String(value)}`);

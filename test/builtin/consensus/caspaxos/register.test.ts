@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Command } from '#packages/core/kv/command';
-import { answersMax, nodesMax } from '#src/builtin/consensus/caspaxos/limits';
-import {
-  change,
-  emptyRegister,
-  type RegisterRequest,
-} from '#src/builtin/consensus/caspaxos/register';
+import { answersMax, nodesMax } from '#study/algorithms/caspaxos/limits';
+import { change, emptyRegister, type RegisterRequest } from '#study/algorithms/caspaxos/register';
 
 const by = (session: number, sequence: number, command: Command): RegisterRequest => ({
   kind: 'command',

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
 import { stream } from '#packages/core/random/random';
 import { defaultLimits, defaultTiming } from '#src/builtin/consensus/algorithm';
-import { nodesMax } from '#src/builtin/consensus/caspaxos/limits';
-import type { CasPaxosMessage } from '#src/builtin/consensus/caspaxos/messages';
 import { createReplica } from '#src/builtin/consensus/create-replica';
 import type { Ballot } from '#src/builtin/consensus/paxos/ballot';
 import type { Replica, ReplicaEffect, ReplicaInput } from '#src/builtin/consensus/replica';
+import { nodesMax } from '#study/algorithms/caspaxos/limits';
+import type { CasPaxosMessage } from '#study/algorithms/caspaxos/messages';
 
 const replica = (durable: readonly unknown[] = [], members = ['a']): Replica =>
   createReplica({

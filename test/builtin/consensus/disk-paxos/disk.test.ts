@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { defaultLimits, defaultTiming } from '#src/builtin/consensus/algorithm';
 import { createReplica } from '#src/builtin/consensus/create-replica';
-import { Disk } from '#src/builtin/consensus/disk-paxos/disk';
-import type { DiskPaxosMessage, DiskPaxosRecord } from '#src/builtin/consensus/disk-paxos/messages';
 import type { ReplicaEffect } from '#src/builtin/consensus/replica';
+import { Disk } from '#study/algorithms/disk-paxos/disk';
+import type { DiskPaxosMessage, DiskPaxosRecord } from '#study/algorithms/disk-paxos/messages';
 
 const members = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import type { AlgorithmConfig, Input, NodeId } from '#src/builtin/consensus/algorithm';
-import { DiskNode } from '#src/builtin/consensus/disk-paxos/disk-node';
-import type { DiskPaxosMessage, DiskPaxosRecord } from '#src/builtin/consensus/disk-paxos/messages';
-import { diskPaxosOptions } from '#src/builtin/consensus/disk-paxos/options';
-import { createProcessor } from '#src/builtin/consensus/disk-paxos/processor';
+import { DiskNode } from '#study/algorithms/disk-paxos/disk-node';
+import type { DiskPaxosMessage, DiskPaxosRecord } from '#study/algorithms/disk-paxos/messages';
+import { diskPaxosOptions } from '#study/algorithms/disk-paxos/options';
+import { createProcessor } from '#study/algorithms/disk-paxos/processor';
 
 type Message = DiskPaxosMessage<string>;
 

@@ -1,9 +1,9 @@
 /** Each Disk Paxos invariant on a violating trace, and on a similar but correct one. */
 
 import assert from 'node:assert/strict';
-import type { Area } from '#src/builtin/consensus/disk-paxos/messages';
 import { createInvariants, type Traced } from '#src/builtin/consensus/invariants/index';
 import type { ConsensusTrace } from '#src/builtin/consensus/trace';
+import type { Area } from '#study/algorithms/disk-paxos/messages';
 
 const disks = ['n3', 'n4', 'n5'];
 const members = ['n1', 'n2', ...disks];

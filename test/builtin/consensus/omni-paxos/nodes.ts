@@ -7,9 +7,9 @@ import {
   type Input,
   type NodeId,
 } from '#src/builtin/consensus/algorithm';
-import type { OmniPaxosMessage, OmniPaxosRecord } from '#src/builtin/consensus/omni-paxos/messages';
-import { createOmniPaxos } from '#src/builtin/consensus/omni-paxos/omni-paxos';
-import { omniPaxosOptions } from '#src/builtin/consensus/omni-paxos/options';
+import type { OmniPaxosMessage, OmniPaxosRecord } from '#study/algorithms/omni-paxos/messages';
+import { createOmniPaxos } from '#study/algorithms/omni-paxos/omni-paxos';
+import { omniPaxosOptions } from '#study/algorithms/omni-paxos/options';
 
 type Message = OmniPaxosMessage<string>;
 type Written = OmniPaxosRecord<string>;

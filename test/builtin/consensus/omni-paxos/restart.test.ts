@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { defaultInternalLimits } from '#src/builtin/consensus/limits';
-import type { Entry } from '#src/builtin/consensus/omni-paxos/messages';
+import type { Entry } from '#study/algorithms/omni-paxos/messages';
 import { deliver, Node, run, type Sent } from './nodes.ts';
 
 /** The ballots of the second configuration start above this. */

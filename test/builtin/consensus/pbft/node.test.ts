@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import type { ClientRequest } from '#packages/core/kv/command';
 import { stream } from '#packages/core/random/random';
-import type { PbftMessage } from '#src/builtin/consensus/pbft/messages';
-import { createPbftReplica } from '#src/builtin/consensus/pbft/replica';
 import type { ReplicaInput } from '#src/builtin/consensus/replica';
 import { clientsKey, plainSignatures, signRequest } from '#src/builtin/consensus/signatures';
+import type { PbftMessage } from '#study/algorithms/pbft/messages';
+import { createPbftReplica } from '#study/algorithms/pbft/replica';
 import { callOf, committedOf, config, keys } from './one-replica.ts';
 
 describe('a node of PBFT', () => {

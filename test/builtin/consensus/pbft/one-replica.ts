@@ -4,12 +4,12 @@
 
 import type { AlgorithmConfig } from '#src/builtin/consensus/algorithm';
 import { Outbox } from '#src/builtin/consensus/outbox';
-import type { Pbft } from '#src/builtin/consensus/pbft/core';
-import type { Batch, Call, PbftMessage, PbftRecord } from '#src/builtin/consensus/pbft/messages';
-import { pbftOptions } from '#src/builtin/consensus/pbft/options';
-import { createPbft, type PbftInput, step } from '#src/builtin/consensus/pbft/pbft';
-import { digestOf, signedBy, type Unsigned } from '#src/builtin/consensus/pbft/statements';
 import { clientsKey, plainSignatures, signRequest } from '#src/builtin/consensus/signatures';
+import type { Pbft } from '#study/algorithms/pbft/core';
+import type { Batch, Call, PbftMessage, PbftRecord } from '#study/algorithms/pbft/messages';
+import { pbftOptions } from '#study/algorithms/pbft/options';
+import { createPbft, type PbftInput, step } from '#study/algorithms/pbft/pbft';
+import { digestOf, signedBy, type Unsigned } from '#study/algorithms/pbft/statements';
 
 export const keys = plainSignatures('n2');
 

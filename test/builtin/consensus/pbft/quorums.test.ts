@@ -1,7 +1,7 @@
 /** The fault threshold f and the quorum size. */
 
 import assert from 'node:assert/strict';
-import { faultyOf, pbftRoles, primaryOf, quorumOf } from '#src/builtin/consensus/pbft/quorums';
+import { faultyOf, pbftRoles, primaryOf, quorumOf } from '#study/algorithms/pbft/quorums';
 
 describe('quorums of pbft', () => {
   it('intersect in a correct node, and need no faulty one', () => {

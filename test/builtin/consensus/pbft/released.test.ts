@@ -8,12 +8,12 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { defaultLimits, defaultTiming } from '#src/builtin/consensus/algorithm';
-import { createPbftReplica } from '#src/builtin/consensus/pbft/replica';
 import { clientsKey } from '#src/builtin/consensus/signatures';
 import { Driver } from '#src/builtin/node/driver';
 import { createKeys, signaturesWith } from '#src/builtin/node/keys';
 import { QuorumTransport } from '#src/builtin/node/quorum-line';
 import { decodeLog } from '#src/builtin/node/wal-format';
+import { createPbftReplica } from '#study/algorithms/pbft/replica';
 
 const members = ['n1', 'n2', 'n3', 'n4'];
 const maxSessions = 3;

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { maxRequestBytes } from '#src/builtin/consensus/limits';
-import { Store } from '#src/builtin/consensus/pbft/store';
 import { belowFloor, firstFloor } from '#src/builtin/consensus/request-floor';
 import { clientsKey, plainSignatures, signRequest } from '#src/builtin/consensus/signatures';
+import { Store } from '#study/algorithms/pbft/store';
 import { callOf, config, OneReplica, orderOf, say } from './one-replica.ts';
 
 describe('PBFT: a request of an evicted client', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Batch, Prepared } from '#src/builtin/consensus/pbft/messages';
+import type { Batch, Prepared } from '#study/algorithms/pbft/messages';
 import {
   batchOf,
   checkpointOf,

@@ -1,7 +1,7 @@
 /** Padded and malformed messages from a Byzantine replica. */
 
 import assert from 'node:assert/strict';
-import type { Call } from '#src/builtin/consensus/pbft/messages';
+import type { Call } from '#study/algorithms/pbft/messages';
 import { batchOf, callOf, checkpointOf, OneReplica, orderOf, say } from './one-replica.ts';
 
 describe('a replica of PBFT', () => {

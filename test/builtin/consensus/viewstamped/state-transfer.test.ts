@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import { type AlgorithmConfig, defaultLimits, type Effect } from '#src/builtin/consensus/algorithm';
-import type {
-  ViewstampedMessage,
-  ViewstampedRecord,
-} from '#src/builtin/consensus/viewstamped/messages';
-import { viewstampedOptions } from '#src/builtin/consensus/viewstamped/options';
-import { createViewstamped } from '#src/builtin/consensus/viewstamped/viewstamped';
+import type { ViewstampedMessage, ViewstampedRecord } from '#study/algorithms/viewstamped/messages';
+import { viewstampedOptions } from '#study/algorithms/viewstamped/options';
+import { createViewstamped } from '#study/algorithms/viewstamped/viewstamped';
 
 type Message = ViewstampedMessage<string>;
 type Effects = readonly Effect<Message, ViewstampedRecord<string>, string>[];

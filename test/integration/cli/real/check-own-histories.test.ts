@@ -14,7 +14,7 @@ describe('checking the histories of real servers', () => {
       const request = { system, world: 'real', nodes: 1, opTimeoutMs: 10_000 } as const;
       const { works, details } = await diagnoseTest(buildSpec(request, 1));
       if (!works) skip(this, details.join('; '));
-      // Three clients could meet the commit race of docs/postgres.md.
+      // Three clients could meet the commit race of docs/sql.md.
       await assertValid(
         workload,
         { ...request, ...(system === 'postgres' && { clients: 2 }) },

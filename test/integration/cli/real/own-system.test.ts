@@ -25,7 +25,7 @@ describe('an adapter file', () => {
   };
 
   it('matches its listing in the manual', async () => {
-    const page = ['write-a-system', 'adapter-code']
+    const page = ['write-a-system', 'clients']
       .map((name) => readFileSync(`docs/${name}.md`, 'utf8'))
       .join('');
     for (const file of [kv, kvYaml]) assert.ok(page.includes(readFileSync(file, 'utf8')), file);

@@ -1,4 +1,4 @@
-/** Runs every command of the page on etcd, and compares its output with the page. */
+/** Runs every command of the page's example on etcd, and compares its output with the page. */
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -15,6 +15,6 @@ describe('testing a real database @nightly', () => {
     const folder = installed();
     const PATH = `${join(folder, 'node_modules', '.bin')}:${process.env['PATH']}`;
     reader = new Reader(folder, { PATH });
-    await reader.follow('docs/first-database.md');
+    await reader.follow('docs/systems.md', (page) => page.split(/^### /m)[1]);
   });
 });

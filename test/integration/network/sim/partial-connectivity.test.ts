@@ -1,92 +1,45 @@
 import assert from 'node:assert/strict';
-import type { OutcomeKind } from '#src/batch/papers/outcome';
-import { type Graph, graphs, subjects } from '../../../../bench/partial-connectivity/cells.ts';
-import { measure } from '../../../../bench/partial-connectivity/measure.ts';
-import { heading, measureCell, row } from '../../../../bench/partial-connectivity/table.ts';
+import { readFileSync } from 'node:fs';
+import { standardScenario } from '#src/batch/scorecard/scenarios';
+import { holdLinks } from '#study/papers/held-links';
 
-const expected: Readonly<Record<string, Readonly<Record<string, OutcomeKind>>>> = {
-  'quorum-loss': {
-    Raft: 'recovered',
-    'Raft + PreVote': 'deadlocked',
-    'Raft + CheckQuorum': 'recovered',
-    'Raft + PreVote + CheckQuorum': 'recovered',
-    'Multi-Paxos': 'recovered',
-    'Multi-Paxos + canvass': 'deadlocked',
-    'Multi-Paxos + CheckQuorum': 'recovered',
-    'Multi-Paxos + canvass + CheckQuorum': 'recovered',
-    'Omni-Paxos': 'recovered',
-    'Viewstamped Replication': 'deadlocked',
-    CASPaxos: 'recovered',
-  },
-  'constrained election': {
-    Raft: 'deadlocked',
-    'Raft + PreVote': 'deadlocked',
-    'Raft + CheckQuorum': 'deadlocked',
-    'Raft + PreVote + CheckQuorum': 'deadlocked',
-    'Multi-Paxos': 'recovered',
-    'Multi-Paxos + canvass': 'recovered',
-    'Multi-Paxos + CheckQuorum': 'recovered',
-    'Multi-Paxos + canvass + CheckQuorum': 'recovered',
-    'Omni-Paxos': 'recovered',
-    'Viewstamped Replication': 'deadlocked',
-    CASPaxos: 'recovered',
-  },
-  chained: {
-    Raft: 'recovered',
-    'Raft + PreVote': 'recovered',
-    'Raft + CheckQuorum': 'recovered',
-    'Raft + PreVote + CheckQuorum': 'recovered',
-    'Multi-Paxos': 'livelocked',
-    'Multi-Paxos + canvass': 'recovered',
-    'Multi-Paxos + CheckQuorum': 'livelocked',
-    'Multi-Paxos + canvass + CheckQuorum': 'recovered',
-    'Omni-Paxos': 'recovered',
-    'Viewstamped Replication': 'recovered',
-    CASPaxos: 'recovered',
-  },
-};
+const variants = (system, name, option, word) =>
+  [false, true].flatMap((hasCheck) =>
+    [false, true].map((hasOption) => [
+      [name, hasOption && word, hasCheck && 'CheckQuorum'].filter(Boolean).join(' + '),
+      system,
+      { [option]: hasOption, checkQuorum: hasCheck },
+    ]),
+  );
 
-const graphOf = (name: string): Graph => {
-  const graph = graphs.find((one) => one.name === name);
-  assert.ok(graph, `no graph ${name}`);
-  return graph;
-};
+const subjects = [
+  ...variants('raft', 'Raft', 'preVote', 'PreVote'),
+  ...variants('paxos', 'Multi-Paxos', 'canvass', 'canvass'),
+  ['Omni-Paxos', 'omni-paxos', {}],
+  ['Viewstamped Replication', 'viewstamped', {}],
+  ['CASPaxos', 'caspaxos', {}],
+];
 
 describe('partial connectivity', () => {
-  for (const [name, outcomes] of Object.entries(expected)) {
+  const documented = readFileSync('docs/partial-connectivity.md', 'utf8')
+    .split('\n')
+    .filter((line) => /^\| [A-Z]/.test(line))
+    .map((line) =>
+      line
+        .replace(/\*\*| \(default\)|, which has no leader/g, '')
+        .split(/ ?\| ?/)
+        .slice(1),
+    );
+
+  for (const [column, name] of ['quorum-loss', 'constrained-election', 'chained'].entries()) {
     it(`${name}: has the documented outcomes`, async () => {
-      const seen: [string, OutcomeKind][] = [];
-      for (const subject of subjects) {
-        const run = await measure(graphOf(name), subject, 1);
-        seen.push([subject.name, run.outcome]);
-        if (run.outcome === 'deadlocked') assert.equal(run.served, 0);
-        // Clients of a fully isolated node get no response.
-        else assert.ok(run.served > 0.85 * run.asked, `${subject.name} served ${run.served}`);
-      }
-      assert.deepEqual(Object.fromEntries(seen), outcomes);
+      const seen = {};
+      for (const [title, system, options] of subjects)
+        seen[title] = (await holdLinks(standardScenario(name), system, options, 1)).kind;
+      assert.deepEqual(
+        seen,
+        Object.fromEntries(documented.map((row) => [row[0], row[column + 1]])),
+      );
     });
   }
-
-  it('is deterministic, and printed as one table row', async () => {
-    const [raft] = subjects;
-    assert.ok(raft);
-    const cell = await measureCell(graphOf('quorum-loss'), raft, [7]);
-    assert.deepEqual(cell, await measureCell(graphOf('quorum-loss'), raft, [7]));
-    assert.equal(cell.isUnanimous, true);
-    assert.match(row(cell), /^ {2}Raft +recovered +recovered +1 +\d+ +[\d.]+ m?s/);
-    assert.equal(row(cell).indexOf('recovered'), heading('quorum-loss').indexOf('outcome'));
-  });
-
-  it('flags outcomes that vary by seed or differ from the paper', () => {
-    const run = { seed: 1, leaderChanges: 0, elections: 3, outageMs: 10, served: 1, asked: 2 };
-    const leaders = ['n3', 'n1'] as const;
-    const runs = [
-      { ...run, outcome: 'recovered', recoveryMs: 5, leaders },
-      { ...run, outcome: 'recovered', recoveryMs: 7, leaders },
-      { ...run, outcome: 'livelocked', leaderChanges: 9, leaders },
-    ] as const;
-    const cell = { graph: 'chained', subject: 'X', outcome: 'recovered', runs } as const;
-    const line = row({ ...cell, isUnanimous: false, published: 'deadlocked' });
-    assert.match(line, /2x recovered, 1x livelocked {2,}deadlocked \(!\) +0-9 +3 +7 ms/);
-  });
 });

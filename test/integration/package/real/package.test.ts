@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mustRun, tool } from '#checkers/porcupine-ts/test/support/installed';
+import { mustRun, tool } from '#packages/porcupine-ts/test/support/installed';
 import { example, installations, runInstalled } from '../install.ts';
 
 const suite = `
@@ -39,7 +39,7 @@ describe('the package on real processes', () => {
 
   it('tests an adapter in TypeScript', () => {
     dissent('init --example');
-    writeFileSync(join(cwd, 'kv.ts'), example('adapter-code'));
+    writeFileSync(join(cwd, 'kv.ts'), example('clients'));
     dissent('test ./kv.ts --nodes 1 --clients 3 --rate 40 --time 2 --seed 1');
   });
 

@@ -1,6 +1,8 @@
 /* Random sequences of the calls that the shim may return from without a round trip. */
 #include "sockets.h"
+#include <pthread.h>
 #include <sys/epoll.h>
+#include <sys/eventfd.h>
 #include <sys/inotify.h>
 
 enum { SOCKET, READER, WRITER, REGULAR, DUPLICATE, SLOTS };
@@ -61,6 +63,47 @@ static void step(void) {
   }
 }
 
+static int counter, loop;
+
+static void *wait_for_event(void *data) {
+  struct epoll_event events[2] = {0};
+  *(long *)data = epoll_wait(loop, events, 2, -1) == 1 && events[0].events == EPOLLIN ? events[0].data.u64 : -1;
+  return 0;
+}
+
+/* An event loop that is woken through an eventfd, while it waits or before. */
+static void wake_loop(int flags) {
+  long seen, added, taken = 0;
+  pthread_t waiter;
+  counter = eventfd(0, EFD_NONBLOCK);
+  loop = epoll_create1(0);
+  int alias = dup(loop);
+  struct epoll_event ready, event = {EPOLLIN | flags, {.u64 = 0x1122334480000002}};
+  epoll_ctl(alias, EPOLL_CTL_ADD, counter, &event);
+  for (int i = 0; i < 120; i++) {
+    switch (draw(6)) {
+    case 0: SHOW(read(counter, &taken, 8) < 0 ? -1 : taken); break;
+    case 1: SHOW(epoll_wait(draw(2) ? loop : alias, &ready, 1, 0)); break;
+    case 2: SHOW(write(counter, &(long){draw(3)}, draw(5) ? 8 : 4) < 0); epoll_wait(loop, &ready, 1, 0); break;
+    case 3: added = 1; SHOW(write(counter, &added, 8)); break;
+    default:
+      if (flags & EPOLLONESHOT) epoll_ctl(loop, EPOLL_CTL_MOD, counter, &event);
+      if (draw(2)) read(counter, &taken, 8);
+      /* Otherwise the waiter could return before the write, whose event would then remain. */
+      if (flags & EPOLLET) epoll_wait(loop, &ready, 1, 0);
+      pthread_create(&waiter, 0, wait_for_event, &seen);
+      if (draw(3)) usleep(50);
+      added = 1 + draw(3);
+      SHOW(write(counter, &added, 8));
+      pthread_join(waiter, 0);
+      SHOW(seen);
+    }
+  }
+  close(counter);
+  close(loop);
+  close(alias);
+}
+
 /* Each of these could notice a write that is still queued. */
 static void observe_writes(void) {
   int fd = file_with("mapped", "old"), other = open("mapped", O_RDONLY);
@@ -106,6 +149,9 @@ int main(void) {
     for (int i = 0; i < 2; i++) close(epolls[i]);
     close(peer);
   }
+  wake_loop(0);
+  wake_loop(EPOLLET);
+  wake_loop(EPOLLONESHOT);
   fill_pipe_of_child();
   IN_CHILD(observe_writes());
   reap();

@@ -4,6 +4,7 @@
 #include <setjmp.h>
 #include <sys/epoll.h>
 #include <sys/select.h>
+#include <time.h>
 
 static volatile int handled, stack_flags;
 static siginfo_t last;

@@ -88,12 +88,26 @@ static void between_processes(void) {
   SHOW(reap());
 }
 
+static long count_cpus(long is_pinned) {
+  cpu_set_t cpus = {0};
+  CPU_SET(sched_getcpu(), &cpus);
+  if (is_pinned) sched_setaffinity(0, sizeof cpus, &cpus);
+  return sched_getaffinity(gettid(), sizeof cpus, &cpus) ?: CPU_COUNT(&cpus);
+}
+
+/* The shim repeats the simulator's response to the first of these threads. */
+static void affinities(void) {
+  for (int i = 0; i < 2; i++) SHOW(join(start(count_cpus, 0)) == count_cpus(0));
+  SHOW(join(start(count_cpus, 1)));
+}
+
 int main(void) {
   pthread_t first = start(count_up, 1), second = start(count_up, 2), sleeper = start(pause, 0);
   SHOW(join(first));
   SHOW(join(second));
   SHOW(total);
   SHOW(join(start(gettid, 0)) != getpid());
+  affinities();
   futexes();
   other_wake_ups();
   between_processes();

@@ -189,12 +189,10 @@ describe('the SDK for Go', () => {
     },
   );
 
-  it("builds a stepped node with the overlay, unless its glue is an earlier release's", async () => {
-    const { cwd, edit } = create();
+  it('builds a stepped node with the overlay', async () => {
+    const { cwd } = create();
     cpSync('sdk/go/dissent.go', join(cwd, 'dissent.go'));
     assert.match((await goBuildVariables(cwd, assert.fail)).GOFLAGS, /-overlay=/);
-    edit('dissent.go', /DissentSeed/g, '');
-    assert.deepEqual(await goBuildVariables(cwd, assert.fail), {});
   });
 
   conforms(

@@ -72,9 +72,10 @@ const harmless = {
     readFileSync readlinkSync readSync readvSync realpathSync statfsSync
     Stats statSync unwatchFile Utf8Stream writeSync writevSync`,
   'fs/promises': ``,
-  http: `Agent CloseEvent IncomingMessage MessageEvent OutgoingMessage
-    ServerResponse setGlobalProxyFromEnv setMaxIdleHTTPParsers
-    validateHeaderName validateHeaderValue`,
+  http: `Agent CloseEvent IncomingMessage isValidHeaderName isValidHeaderValue
+    MessageEvent OutgoingMessage ServerResponse setGlobalProxyFromEnv
+    setMaxIdleHTTPParsers validateHeaderName validateHeaderValue
+    websocketMask websocketUnmask`,
   http2: `getDefaultSettings getPackedSettings getUnpackedSettings
     Http2ServerRequest Http2ServerResponse`,
   https: `Agent`,
@@ -98,7 +99,7 @@ const harmless = {
     memoryUsage nextTick openStdin reallyExit ref resourceUsage setegid
     seteuid setgid setgroups setSourceMapsEnabled setuid
     setUncaughtExceptionCaptureCallback threadCpuUsage umask unref`,
-  sqlite: `Session StatementSync`,
+  sqlite: `Session Statement StatementSync`,
   timers: ``,
   'timers/promises': ``,
   tls: `checkServerIdentity convertALPNProtocols createSecureContext
@@ -108,7 +109,7 @@ const harmless = {
   worker_threads: `getEnvironmentData isMarkedAsUntransferable markAsUncloneable
     markAsUntransferable MessagePort moveMessagePortToContext
     receiveMessageOnPort setEnvironmentData`,
-  zlib: `brotliCompressSync brotliDecompressSync crc32 deflateRawSync deflateSync
+  zlib: `brotliCompressSync brotliDecompressSync crc32 crc32c deflateRawSync deflateSync
     getMaxZipContentSize gunzipSync gzipSync inflateRawSync inflateSync
     setMaxZipContentSize unzipSync zstdCompressSync zstdDecompressSync`,
 };

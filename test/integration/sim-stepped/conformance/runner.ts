@@ -18,16 +18,31 @@ const plain: Envelope = {
 function openProbe(variant: Variant, built: Built): Probe {
   const { open = openStepped, envelope = plain } = variant;
   const session = open(built);
+  // Only the cases that name `timers` in their start are about the effect `timer`.
+  let showsTimers = false;
   const texts: Probe['texts'] = async (now, ...inputs) =>
-    (await session.step(now, ...inputs)).map((one) => one.text?.trimEnd() ?? one.type).join();
-  const given = { version: 1, nodes: ['n1', 'n2'], records: [], options: {}, seed: 1 };
+    (await session.step(now, ...inputs))
+      .filter(({ type }) => showsTimers || type !== 'timer')
+      .map((one) => one.text?.trimEnd() ?? one.type)
+      .join();
+  const given = {
+    version: 1,
+    nodes: ['n1', 'n2'],
+    records: [],
+    options: {},
+    seed: 1,
+    timers: true,
+  };
   return {
     ...session,
     variant,
     built,
     envelope,
     texts,
-    start: (now = 0, fields = {}) => texts(now, { type: 'start', ...given, ...fields }),
+    start(now = 0, fields = {}) {
+      showsTimers = 'timers' in fields;
+      return texts(now, { type: 'start', ...given, ...fields });
+    },
     act: (action, node = 'n1') => ({
       type: 'message',
       node,

@@ -11,13 +11,13 @@ import type { Variant } from './variant.ts';
 
 const source = 'probe.rs';
 const jsonLimits: Variant['limits'] = {
-  'tuple key': ['call', /cannot encode .*BTreeMap.*key must be a string.* at \w+::probe::/],
+  'tuple key': ['call', /cannot encode .*BTreeMap.*key must be a string.* at <?\w+::probe::/],
   u128: ['call', /lost a number.*u128/],
   infinity: ['call', /lost a number.*f64/],
 };
 const asyncLimits: Variant['limits'] = {
   ...jsonLimits,
-  socket: ['socket', / at \w+::probe::/],
+  socket: ['socket', / at <?\w+::probe::/],
   nested: ['call', /within the closure of `io`/],
 };
 

@@ -29,7 +29,7 @@ describe('real stepped nodes', () => {
 
   it('end their test at a violated invariant', async () => {
     const { cwd, edit, dissent } = project('typescript');
-    edit('raft.ts', 'request?.id}`', 'request && this.io.name}`');
+    edit('raft.ts', 'request?.id ??', '(request && this.io.name) ??');
     const output = await dissent('test --world real --nodes 3 --time 600 --rate 20', 1);
     assert.match(output, /state-machine-safety/);
     const { history } = await readRecorded(join(cwd, 'store/latest'));

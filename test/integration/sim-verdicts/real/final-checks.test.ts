@@ -33,7 +33,7 @@ describe('the final check failover on real processes', () => {
       systemOptions: { defect: 'needs-n1' },
       ...load,
     });
-    const failure = /write at n2, n3 .* while only n1 was down/;
+    const failure = /write at n2, n3 .* while a final check had stopped only n1/;
     assert.match(results.reasons.join(), failure);
     const file = join(folder, 'probes.jsonl');
     writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"failed"', '"served"'));

@@ -25,6 +25,11 @@ async function main() {
   });
   console.log(count, Date.now() - started >= 14, process.hrtime.bigint() > precise);
   console.log(new Date(0).toISOString(), new Date() instanceof Date, typeof Date());
+  const { Now } = Temporal;
+  const utc = Now.plainDateTimeISO('UTC').toZonedDateTime('UTC');
+  for (const { epochMilliseconds } of [Now.instant(), Now.zonedDateTimeISO(), utc])
+    console.log(Math.abs(epochMilliseconds - Date.now()) < 60_000);
+  console.log(Math.abs(Now.plainDateISO('UTC').since(utc).days) <= 1);
 
   const signal = AbortSignal.timeout(5);
   await timers.setTimeout(5000, 'late', { signal }).catch((e) => console.log(e.code, e.cause.name));

@@ -109,8 +109,8 @@ impl Visit<'_> for Sites {
     }
 
     fn visit_arm(&mut self, arm: &syn::Arm) {
-        if let Some((_, guard)) = &arm.guard {
-            self.condition(guard);
+        if let Pat::Guard(guarded) = &arm.pat {
+            self.condition(&guarded.guard);
         }
         visit::visit_arm(self, arm);
     }

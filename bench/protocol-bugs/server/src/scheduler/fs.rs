@@ -52,7 +52,7 @@ impl Disk {
 
     /// Unsynced data is lost, or torn at a sector boundary, or replaced by zeros from there on.
     pub fn lose_power(&mut self, random: &mut StdRng) {
-        let (commits, is_torn, keeps_size): (bool, bool, bool) = random.gen();
+        let (commits, is_torn, keeps_size): (bool, bool, bool) = random.r#gen();
         if commits {
             self.commit();
         } else if let Some(files) = self.committed.take() {

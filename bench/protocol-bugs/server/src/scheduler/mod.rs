@@ -121,7 +121,7 @@ impl<R: Replica> Cluster<R> {
 
     /// Splits the nodes into two sides, or blocks arbitrary links.
     fn partition(&mut self) {
-        let (sides, is_split): (u64, bool) = self.random.gen();
+        let (sides, is_split): (u64, bool) = self.random.r#gen();
         for (&(from, to), link) in &mut self.world.links {
             let crosses = (sides >> from ^ sides >> to) & 1 == 1;
             link.is_blocked = if is_split { crosses } else { self.random.gen_bool(0.3) };
@@ -166,7 +166,7 @@ impl<R: Replica> Cluster<R> {
     }
 
     fn request(&mut self, node: u64) {
-        let (id, is_read): (u64, bool) = self.random.gen();
+        let (id, is_read): (u64, bool) = self.random.r#gen();
         let operation = if is_read { Operation::Read } else { Operation::Write(id.to_string()) };
         let command = Command { id, key: String::new(), operation };
         self.world.oracle.invoked(id);

@@ -38,7 +38,7 @@ impl<R: Replica> Cluster<R> {
             (_, true) => &["promote"],
             _ => &["add-learner"],
         };
-        let (name, request) = (pick(&mut self.random, names), self.random.gen());
+        let (name, request) = (pick(&mut self.random, names), self.random.r#gen());
         let (node, path) =
             (if name == "snapshot" { target } else { leader }, format!("{name}/{target}"));
         self.step(node, |replica, world| replica.administer(request, &path, world));

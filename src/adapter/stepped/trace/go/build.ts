@@ -1,6 +1,9 @@
 /**
  * Builds a traced copy of a Go node through an overlay. The adapter's `build` is not run, because
  * it would replace the program that a hunt is using.
+ *
+ * An overlay is Go's mechanism for compiling edited copies of files. The edits add probes: calls
+ * that report which lines ran, and which changed a node's state.
  */
 
 import { readdirSync, statSync } from 'node:fs';
@@ -20,9 +23,15 @@ interface Command {
 
 /** How the untraced program was built. */
 interface Original {
-  /** Its position in the command. Undefined behind a script or `go run`. */
+  /**
+   * The binary's position among the command's words. It is undefined if a script or `go run` hides
+   * it.
+   */
   readonly position?: number;
-  /** A list of files compiles as the newest Go, and a package as its `go.mod` declares. */
+  /**
+   * Whether the binary was built from a list of files. Such a list compiles as the newest Go,
+   * whereas a package compiles as the version in its `go.mod`.
+   */
   readonly isFileList: boolean;
   readonly settings: Readonly<Record<string, string>>;
 }
@@ -43,14 +52,14 @@ async function originalOf({ cwd, words }: Command, invocation: Invocation): Prom
   return { isFileList: true, settings: {} };
 }
 
-/** Returns the import paths of the traced packages. */
+/** Builds the traced binary at `output`, and returns the import paths of the traced packages. */
 async function build(
   { isFileList, settings }: Original,
   output: string,
   base: Invocation,
 ): Promise<string[]> {
   const environment = await goEnvironment(base);
-  // The ordinary build has given the warnings.
+  // Warnings are dropped, because the ordinary build has already given them.
   const overlay = nodeOverlay(base.cwd, environment, () => undefined);
   const { CGO_ENABLED = environment.CGO_ENABLED, GOEXPERIMENT = '', '-tags': tags } = settings;
   const env = { ...base.env, ...overlay.variables, CGO_ENABLED, GOEXPERIMENT };
@@ -74,7 +83,7 @@ async function build(
 
 /**
  * Builds a Go program with probes into `scratch`. `folder` is the real path of the main package.
- * Returns the variables of the traced run.
+ * Returns the environment variables of the traced run.
  */
 export async function buildTracedGo(
   command: Command,

@@ -1,5 +1,6 @@
 /**
- * The sources of a traced Go program: the tested code with probes, and the glue with the tracer.
+ * Generates the sources of a traced Go program: the tested code with probes, which are calls of the
+ * tracer, and the glue with the tracer itself.
  */
 
 import { readFileSync } from 'node:fs';
@@ -22,7 +23,9 @@ const hooks: Edits = {
   'dissent_lab_service.go': [atStartOf('(n *labService) report', 'dissentReceive(message)')],
 };
 
-/** By path: the tracer, and the glue of the main package with calls of it. */
+/**
+ * Returns the tracer's files, and the main package's glue with calls of the tracer added, by path.
+ */
 export function tracerFiles({ Dir = '', GoFiles = [] }: GoPackage): Files {
   const glue = editedFiles(
     Object.fromEntries(Object.entries(hooks).filter(([name]) => GoFiles.includes(name))),
@@ -33,7 +36,10 @@ export function tracerFiles({ Dir = '', GoFiles = [] }: GoPackage): Files {
   return new Map([...glue, ...tracer].map(([name, text]) => [join(Dir, name), text]));
 }
 
-/** Other dependencies, such as codecs and loggers, would cost time and explain nothing. */
+/**
+ * Matches the dependencies that are traced. Others, such as codecs and loggers, would cost time and
+ * explain nothing.
+ */
 const consensusLibrary = /raft|paxos|consensus/i;
 const labFramework = /^(labrpc|labgob|tester1)$/;
 
@@ -52,7 +58,10 @@ export function isTraced(
   );
 }
 
-/** In the syntax of any release, since a module of the lab may declare Go 1.15. */
+/**
+ * The declarations of the probes. They use syntax that every Go release accepts, since a module of
+ * the lab may declare Go 1.15.
+ */
 const probes = Object.entries({
   dissentBlock: 'int',
   dissentChange: 'int',
@@ -79,7 +88,8 @@ export async function instrumentedFiles(
   const output = await go(['run', '.', ...sources.map(({ path }) => path)], {
     ...invocation,
     cwd: packagePath('sdk/go-instrument'),
-    // The project's flags and workspace do not apply. Go would ignore an empty GOFLAGS.
+    // The project's flags and workspace must not apply to this tool. GOFLAGS gets a harmless value,
+    // because Go would ignore an empty one.
     env: { ...invocation.env, GOFLAGS: '-buildvcs=false', GO111MODULE: 'off' },
   });
   const texts: Record<string, string> = JSON.parse(output);

@@ -1,4 +1,9 @@
-/** Adds calls of the tracer to JavaScript. No line moves, so that source maps stay valid. */
+/**
+ * Adds calls of the tracer to JavaScript code. No line moves, so that source maps stay valid.
+ *
+ * An inserted call is a probe, and its position in the source a site. The tracer uses them to find
+ * the lines that changed a node's state.
+ */
 
 import { SourceMap } from 'node:module';
 import { type AnyNode, type ClassBody, parse, type VariableDeclaration } from 'acorn';
@@ -10,20 +15,21 @@ export const probesName = '__dissent';
 
 /** The functions that instrumented code calls. */
 export interface Probes {
-  /** A block begins. */
+  /** Called when a block of code begins. */
   block(site: number): void;
-  /** An expression that may have changed the state has this value. */
+  /** Called with the value of an expression that may have changed the state. Returns that value. */
   point<T>(site: number, value: T): T;
-  /** An object is being constructed. The getters read its private fields. */
+  /** Called while an object is constructed. The getters read its private fields. */
   created(object: object, privateFields?: Record<string, () => unknown>): void;
-  /** A variable that a closure uses has been declared. */
+  /** Called after the declaration of a variable that a closure uses. */
   declared(name: string, read: () => unknown): void;
 }
 
 const isFunction = ({ type }: AnyNode): boolean => /^(Arrow)?Function/.test(type);
 
 function mayMutate(expression: AnyNode): boolean {
-  // A wrapped function or class would lose the name of its variable.
+  // A function or class is never wrapped in a probe, because it would lose the name of its
+  // variable.
   if (isFunction(expression) || expression.type === 'ClassExpression') return false;
   let mutates = false;
   full(expression, (node) => {
@@ -33,8 +39,8 @@ function mayMutate(expression: AnyNode): boolean {
   return mutates;
 }
 
-/** The expression after which the state is compared. */
-function pointIn(node: AnyNode): AnyNode | null | undefined {
+/** Returns the expression of a syntax node after which the state is compared, if there is one. */
+function checkpointExpressionIn(node: AnyNode): AnyNode | null | undefined {
   if (node.type === 'ExpressionStatement') return node.expression;
   if (node.type === 'ReturnStatement') return node.argument;
   if (node.type === 'IfStatement') return node.test;
@@ -42,7 +48,10 @@ function pointIn(node: AnyNode): AnyNode | null | undefined {
   return node.type === 'ArrowFunctionExpression' && node.expression ? node.body : undefined;
 }
 
-/** The statements that begin a block: branches, bodies, and what follows a possible early exit. */
+/**
+ * Returns the child statements that begin a block: branches, bodies, and statements that follow a
+ * possible early exit.
+ */
 function blocksIn(node: AnyNode): AnyNode[] {
   if (node.type === 'IfStatement')
     return [node.consequent, node.alternate].flatMap((one) =>
@@ -54,7 +63,7 @@ function blocksIn(node: AnyNode): AnyNode[] {
   return list.filter((_, i) => i === 0 || list[i - 1]?.type === 'IfStatement');
 }
 
-/** The name of the innermost function that has one. */
+/** Returns the name of the innermost enclosing function that has one. */
 function functionName(ancestors: readonly AnyNode[]): string | undefined {
   const names = ancestors.map((node, i) => {
     const { key, id, left } = Object(ancestors[i - 1]);
@@ -72,7 +81,7 @@ function classProbe({ body }: ClassBody): string {
   return `#${probesName}=${probesName}.created(this,{${getters.join()}});`;
 }
 
-/** The names that the closures within a function use. */
+/** Returns the names that the closures within a function use. */
 function capturedIn(scope: AnyNode): Set<string> {
   const names = new Set<string>();
   fullAncestor(scope, (node, _, ancestors) => {
@@ -88,7 +97,10 @@ function variableProbes({ declarations }: VariableDeclaration, captured: Set<str
   return names.map((name) => `;${probesName}.declared("${name}",()=>${name});`).join('');
 }
 
-/** Returns a node's line in the original source. Code that the compiler has added has none. */
+/**
+ * Returns a function that maps a syntax node to its line in the original source. Code that the
+ * compiler has added has no line.
+ */
 function originalLines(code: string): (node: AnyNode) => number | undefined {
   const [, encoded] = /^\/\/# sourceMappingURL=data:.*base64,(.*)/m.exec(code) ?? [];
   const map = encoded && new SourceMap(JSON.parse(Buffer.from(encoded, 'base64').toString()));
@@ -100,7 +112,9 @@ function originalLines(code: string): (node: AnyNode) => number | undefined {
   };
 }
 
-/** Text around parts of the code. Inner parts must be added first. */
+/**
+ * Collects text to insert before and after ranges of the code. Inner ranges must be added first.
+ */
 class Insertions {
   readonly #opening = new Map<number, string>();
   readonly #closing = new Map<number, string>();
@@ -148,7 +162,7 @@ export function instrument(
       const name = functionName(ancestors);
       return sites.push({ file, line: lineOf(at) ?? 0, ...(name && { function: name }) }) - 1;
     };
-    const point = pointIn(node);
+    const point = checkpointExpressionIn(node);
     if (point && mayMutate(point))
       insertions.add(point, ` ${probesName}.point(${siteOf(point)},(`, '))');
     for (const first of blocksIn(node)) {

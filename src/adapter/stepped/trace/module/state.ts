@@ -1,23 +1,28 @@
-/** Reads the state of a JavaScript node as text by path, without running any of its code. */
+/**
+ * Reads the state of a JavaScript node as a map from paths to text, without running any of the
+ * node's code.
+ */
 
 import { types } from 'node:util';
 
 /**
- * As docs/source-lines.md states them. Of a longer collection, the first and last items are read.
+ * The limits of a reading, which docs/source-lines.md also states. If a collection has more than
+ * `items` items, only its first and last ones are read.
  */
 const limits = { fields: 400, depth: 6, items: 8, characters: 40 };
 
-/** By the name of a field: a function that reads its value. */
+/** Functions that read the values of fields, by field name. */
 export type Getters = Readonly<Record<string, () => unknown>>;
 
 /** The objects of the tested code's classes, with the getters of their private fields. */
 export type Instances = WeakMap<object, Getters>;
 
-/** The variables from which the state is reached. */
+/** The variables from which a node's state is reached, by name. */
 export type Roots = ReadonlyMap<string, () => unknown>;
 
 /**
- * An object's children: the key of each, followed by its value. A collection's size comes first.
+ * An object's children as a flat list, in which each key is followed by its value. For a
+ * collection, the first pair is its size.
  */
 type Contents = readonly unknown[];
 
@@ -34,7 +39,7 @@ function read(getter: () => unknown): unknown {
   try {
     return getter();
   } catch {
-    // The field is not initialized yet.
+    // The field or variable has not been initialized yet.
     return undefined;
   }
 }
@@ -46,10 +51,10 @@ function textOf(value: unknown): string {
   );
 }
 
-const isKeyed = (object: object): object is Map<unknown, unknown> | Set<unknown> =>
+const isMapOrSet = (object: object): object is Map<unknown, unknown> | Set<unknown> =>
   types.isMap(object) || types.isSet(object);
 
-const isRead = (index: number, size: number): boolean =>
+const isWithinItemLimit = (index: number, size: number): boolean =>
   index < limits.items / 2 || index >= size - limits.items / 2;
 
 function contentsOf(object: object, instances: Instances): Contents {
@@ -57,14 +62,18 @@ function contentsOf(object: object, instances: Instances): Contents {
   if (Array.isArray(object)) {
     const { length } = object;
     contents.push('length', length);
-    for (let i = 0; i < length; i = isRead(i + 1, length) ? i + 1 : length - limits.items / 2)
+    for (
+      let i = 0;
+      i < length;
+      i = isWithinItemLimit(i + 1, length) ? i + 1 : length - limits.items / 2
+    )
       contents.push(i, object[i]);
-  } else if (isKeyed(object)) {
+  } else if (isMapOrSet(object)) {
     const { size } = object;
     contents.push('size', size);
     let i = 0;
     for (const [key, value] of object.entries()) {
-      if (isRead(i, size))
+      if (isWithinItemLimit(i, size))
         contents.push(types.isSet(object) || Object(key) === key ? i : key, value);
       i += 1;
     }
@@ -77,16 +86,19 @@ function contentsOf(object: object, instances: Instances): Contents {
   return contents;
 }
 
-/** Collections, plain objects and instances of the tested code's classes. */
+/**
+ * Returns whether an object's fields are read. That holds for collections, plain objects and
+ * instances of the tested code's classes.
+ */
 function hasState(object: object, instances: Instances): boolean {
   if (types.isProxy(object)) return false;
-  if (Array.isArray(object) || isKeyed(object) || instances.has(object)) return true;
+  if (Array.isArray(object) || isMapOrSet(object) || instances.has(object)) return true;
   return Object.getPrototypeOf(Object.getPrototypeOf(object) ?? Object.prototype) === null;
 }
 
 /**
- * Reads the values that the roots reach. It reads each root breadth first, so that the limit cuts
- * the deepest fields.
+ * Reads the values that are reachable from the roots. Each root is read breadth first, so that the
+ * limit cuts off the deepest fields.
  */
 export function readState(roots: Roots, instances: Instances): Reading {
   const [state, seen] = [new Map<string, string>(), new Set<object>()];
@@ -102,7 +114,7 @@ export function readState(roots: Roots, instances: Instances): Reading {
       seen.add(value);
       if (!hasState(value, instances)) continue;
       const contents = contentsOf(value, instances);
-      const isCollection = Array.isArray(value) || isKeyed(value);
+      const isCollection = Array.isArray(value) || isMapOrSet(value);
       objects.push([value, contents]);
       for (let i = 0; i < contents.length; i += 2) {
         const key = String(contents[i]);
@@ -118,8 +130,8 @@ const areSame = (a: readonly unknown[], b: readonly unknown[]): boolean =>
   a.length === b.length && a.every((value, i) => Object.is(value, b[i]));
 
 /**
- * Whether a new reading would have the same state. Most statements change nothing, and this check
- * builds no paths or texts.
+ * Returns whether a new reading would have the same state. Most statements change nothing, and this
+ * check is cheaper than a reading because it builds no paths or texts.
  */
 export const isCurrent = (reading: Reading, roots: Roots, instances: Instances): boolean =>
   areSame(reading.roots, [...roots.values()].map(read)) &&

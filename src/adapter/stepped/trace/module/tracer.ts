@@ -1,6 +1,6 @@
 /**
- * Traces a stepped module. A node's state is what the tested code constructs during its start, and
- * the variables of closures that it declares then.
+ * Traces a stepped module. A node's state is whatever is reachable from its roots: the objects and
+ * closure variables that the tested code creates while the node starts.
  */
 
 import { basename } from 'node:path';
@@ -14,19 +14,23 @@ const limits = { roots: 100, frames: 6 };
 
 interface TracedNode {
   readonly roots: Map<string, () => unknown>;
+  /** The node's state when it was last read, against which changes are found. */
   reading?: Reading;
 }
 
-/** One node's batch of inputs. */
+/** The trace of one node while it handles one batch of inputs. */
 interface Turn {
   readonly node: TracedNode;
   readonly isStart: boolean;
-  /** In a start: the node has read a message or a request. */
+  /** Whether the node has read a message or a request. It is set only in the turn of a start. */
   isServing?: boolean;
   readonly blocks: Set<number>;
   /** The `state` effects since the node's last effect. */
   readonly changes: object[];
-  /** By effect: the changes before it, and itself with its stack. */
+  /**
+   * For each effect, what replaces it in the response: the preceding state changes, and the effect
+   * with its stack.
+   */
   readonly located: Map<unknown, readonly object[]>;
 }
 
@@ -40,7 +44,10 @@ function changesBetween(
   return changes.length > 0 ? Object.fromEntries(changes) : undefined;
 }
 
-/** Notes when the body of an input is read. A separate call for the start would change the run. */
+/**
+ * Wraps an input so that reading its body sets `turn.isServing`, which marks the end of the start.
+ * Calling the module separately for the start would change the run.
+ */
 function watched<Input extends object>(input: Input, turn: Turn): Input {
   if (!('body' in input)) return input;
   let { body } = input;
@@ -65,15 +72,20 @@ const isTested = (file: string): boolean =>
   !/^dissent(-\w+)?\.m?ts$/.test(basename(file)) &&
   !ownFolders.some((folder) => file.startsWith(folder));
 
+const positionsOf = (_error: Error, frames: readonly NodeJS.CallSite[]): string =>
+  frames.map((frame) => `${frame.getFileName()} ${frame.getPosition()}`).join();
+
 export class ModuleTracer implements Probes {
   readonly #sites: Place[] = [];
   readonly #files = new Set<string>();
   readonly #instances: Instances = new WeakMap();
-  /** By cluster and name. */
+  /** The traced nodes, by cluster and name. */
   readonly #nodes = new Map<string, TracedNode>();
+  /** The frames in the tested code, by the positions of all frames before source maps apply. */
+  readonly #stacks = new Map<string, readonly Place[]>();
   #turn: Turn | undefined;
 
-  /** Installs itself in `global`, where the instrumented code and the glue find it. */
+  /** Installs the tracer in `global`, where the instrumented code and the glue find it. */
   constructor(global: object) {
     Object.defineProperty(global, probesName, { value: this });
   }
@@ -126,7 +138,7 @@ export class ModuleTracer implements Probes {
       roots.set(roots.has(name) ? `${name}#${roots.size}` : name, read);
   }
 
-  /** The glue calls this with each effect. */
+  /** Notes the stack of an effect. The glue calls this for each effect that a node emits. */
   emitted(effect: object): void {
     const turn = this.#turn;
     turn?.located.set(effect, [...turn.changes.splice(0), { ...effect, stack: this.#stack() }]);
@@ -148,11 +160,20 @@ export class ModuleTracer implements Probes {
     });
   }
 
-  /** From the text of a stack trace, to which the source maps are already applied. */
-  #stack(): Place[] {
-    const frames = (new Error().stack ?? '').matchAll(
-      /^ +at (?:async )?(?:(.*?) \()?((?:file:)?\/.*):(\d+):\d+\)?$/gm,
-    );
+  /** Returns the current frames in the tested code. Source maps are slow, so they are cached. */
+  #stack(): readonly Place[] {
+    const prepare = Reflect.get(Error, 'prepareStackTrace');
+    Error.prepareStackTrace = positionsOf;
+    const { stack: positions = '' } = new Error();
+    Error.prepareStackTrace = prepare;
+    const places = this.#stacks.get(positions) ?? this.#placesIn(new Error().stack ?? '');
+    this.#stacks.set(positions, places);
+    return places;
+  }
+
+  /** Parses the text of a stack trace, because the source maps have been applied to that. */
+  #placesIn(stack: string): Place[] {
+    const frames = stack.matchAll(/^ +at (?:async )?(?:(.*?) \()?((?:file:)?\/.*):(\d+):\d+\)?$/gm);
     return [...frames]
       .map(([, name, path = '', line]) => ({
         file: path.startsWith('file:') ? fileURLToPath(path) : path,

@@ -48,6 +48,10 @@ function follows(
   return following.length > 0.9 * later.samples.length;
 }
 
+/** Returns whether the messages of a type go back to the sender of a request with their ballot. */
+export const respondsTo = (request: MessageType, type: MessageType): boolean =>
+  follows(request, type, responds, ballotsOf([request, type]));
+
 function carriesValues({ fields, layout }: MessageType): boolean {
   const paths = [layout?.value ?? commandIn(fields) ?? []].flat();
   return (

@@ -22,6 +22,7 @@ import {
 import { withBallotOrder, withTieBreaker } from './ballot-order.ts';
 import { withBareBallot, withNestedBallot } from './bare-ballot.ts';
 import { ballotAt, ballotFieldOf, names, overlaps, partsOfBallot } from './fields.ts';
+import { respondsTo } from './flow.ts';
 import { withLayouts } from './layout.ts';
 import { checkedReports } from './reports.ts';
 import {
@@ -121,7 +122,9 @@ function responseTo(
   );
   const withoutBallot = (type: MessageType): Sample | undefined =>
     request === prepare ? promiseWithoutBallot(placed(type), placed(prepare)) : undefined;
-  const separate = unpaired.find((one) => ballotFieldOf(one) && !withoutBallot(one));
+  const candidates = unpaired.filter((one) => ballotFieldOf(one) && !withoutBallot(one));
+  // Another type may have the name too, such as the response to a read that quotes an acceptance.
+  const separate = candidates.find((one) => respondsTo(request, one)) ?? candidates[0];
   if (separate) {
     const { place } = placed(separate);
     const slot = echoesSlot(placed(separate), placed(request)) ? place.slot : undefined;

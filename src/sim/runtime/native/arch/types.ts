@@ -112,6 +112,8 @@ export interface Cpu {
   emulateCpuid?(channel: Channel, leaf: number, subleaf: number): void;
   /** For each new mapping of a file that is private and executable. */
   patchCode?(channel: Channel, file: MappedFile, range: CodeRange): void;
+  /** Serves `event.hotCall`. */
+  rewriteCall?(guest: Guest, at: number, entryAt: number): void;
   /** Keeps logging out of a Go program's schedule, or notes that it cannot. */
   patchGoRuntime(guest: Guest, elf: ElfFile, base: number): void;
 }

@@ -38,7 +38,7 @@ function nameOf(entry: Entry, { compiler }: OwnUnit): string | undefined {
   }
   // The scope of a trait's method is `{impl#3}`. Only its symbol names the type.
   const symbol = having(entry, AT.linkage_name)?.string(AT.linkage_name);
-  if (compiler === 'rustc' && symbol?.startsWith('_Z')) {
+  if (compiler === 'rustc' && symbol !== undefined && /^_[RZ]/.test(symbol)) {
     return demangle(symbol).replace(
       /^<(.*?) as .*>(?=::\w+$)|^.*<impl (?:.* for )?(.*)>(?=::\w+$)/,
       '$1$2',

@@ -10,7 +10,8 @@ import { pageBytes, pageFloor } from '../platform.ts';
 export const mappingsOf = ({ channel }: Guest): RealMapping[] =>
   readMappings(channel.realPid).filter(
     ({ start, permissions }) =>
-      permissions.startsWith('r') && (start < address.shim || start === address.vdso),
+      permissions.startsWith('r') &&
+      ((start >= address.program && start < address.shim) || start === address.vdso),
   );
 
 function readPrefix(guest: Guest, at: number, size: number): Buffer {

@@ -3,6 +3,7 @@
 import { Elf64_Sym, STT_FUNC } from '#packages/struct-layout/elf';
 import { type ElfFile, perFile, stringAt } from '../elf/file.ts';
 import { getWord } from '../words.ts';
+import { demangleRust } from './rust-symbol.ts';
 
 /** Takes an address as the file has it. */
 export type FunctionAt = (
@@ -33,20 +34,17 @@ const unescapeRust = (part: string): string =>
 
 /** The path in a C++ or Rust symbol, without its types. Other names are returned as they are. */
 export function demangle(symbol: string): string {
-  const isRustV0 = symbol.startsWith('_R');
-  if (!isRustV0 && !symbol.startsWith('_Z')) return symbol;
-  // Each component has its length in front. Rust's v0 scheme puts tags, hashes and back references
-  // between them.
-  const length = isRustV0
-    ? /(?:[sB][0-9a-zA-Z]*_|[ACDF-Za-rt-z0])*([1-9]\d*)_?/y
-    : /N?K?L?(?:St)?(\d+)/y;
+  if (/^_R[CIMNXY]/.test(symbol)) return demangleRust(symbol);
+  if (!symbol.startsWith('_Z')) return symbol;
+  // Each component has its length in front.
+  const length = /N?K?L?(?:St)?(\d+)/y;
   const parts = /^_ZN?K?St/.test(symbol) ? ['std'] : [];
   length.lastIndex = 2;
   for (let found = length.exec(symbol); found !== null; found = length.exec(symbol)) {
     const start = length.lastIndex;
     length.lastIndex += Number(found[1]);
     parts.push(unescapeRust(symbol.slice(start, length.lastIndex)));
-    if (!isRustV0 && symbol[2] !== 'N') break;
+    if (symbol[2] !== 'N') break;
   }
   return parts.filter((part) => !/^h[0-9a-f]{16}$/.test(part)).join('::') || symbol;
 }

@@ -1,6 +1,5 @@
 /** The DWARF sections of an ELF file, which are read and decompressed on first use. */
 
-// A default import: Node 20 lacks zstd, and must load far enough to report that it is too old.
 import zlib from 'node:zlib';
 import { Elf64_Chdr } from '#packages/struct-layout/elf';
 import type { ElfFile } from '../elf/file.ts';

@@ -10,7 +10,7 @@ const operations = [
   /^(?:(?:internal\/)?sync[./](?!\(\*Pool)|runtime\.(?:chansend|chanrecv|closechan|select))/,
   /^(?:(?:pthread|uv)_(?:mutex|rwlock|cond)|mtx|cnd|sem)_(?!init|destroy)/,
   /^_ZNK?St.{0,8}(?:mutex|_?lock_guard|(?:unique|shared|scoped)_lock|_*atomic|condition_var)/,
-  /^_[ZR].*(?:(?:[mM]utex|RwLock).*\d(?:[lL]ock|[uU]nlock|try_lock|read|write)|(?:Mutex|RwLock\w+)Guard.*4drop|drop_in_place.*(?:Mutex|RwLock\w+)Guard|4sync(?:6atomic|4mpsc))/,
+  /^_[ZR].*(?:(?:[mM]utex|RwLock).*\d(?:[lL]ock|[uU]nlock|try_lock|read|write)|(?:Mutex|RwLock\w+)Guard.*4drop|drop_(?:in_place|glue).*(?:Mutex|RwLock\w+)Guard|4sync(?:6atomic|4mpsc))/,
 ];
 
 const isOperation = (name: string): boolean => operations.some((one) => one.test(name));

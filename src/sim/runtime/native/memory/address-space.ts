@@ -24,7 +24,7 @@ export const MAP = {
 } as const;
 export const MREMAP = { MAYMOVE: 1, FIXED: 2 } as const;
 
-const lowest = 0x1_0000;
+const lowest = address.program;
 /** As on Linux, mappings grow down from below the stack. */
 const highest = mainStack.end - 2 ** 30;
 
@@ -139,6 +139,9 @@ export class AddressSpace {
       if (protection & PROT.EXEC && !isShared)
         cpu.patchCode?.(this.#channel, file, { start, offset, size });
     }
+    // Such code can change after it has been patched.
+    if (protection & PROT.EXEC && (isShared || protection & PROT.WRITE))
+      this.#channel.queue(command.trapCounter);
     this.#add({ start, end: start + pageCeil(size), isShared, file, offset, object });
     return start;
   }
@@ -159,7 +162,8 @@ export class AddressSpace {
 
   unmap(at: number, size: number): void {
     if (at % pageBytes !== 0 || at < 0 || size <= 0 || at + size > address.shim) fail('EINVAL');
-    this.#channel.queue(command.unmap, at, size);
+    const start = Math.max(at, lowest);
+    if (start < at + size) this.#channel.queue(command.unmap, start, at + size - start);
     this.#remove(at, at + pageCeil(size));
   }
 

@@ -2,8 +2,9 @@
 
 import { command } from '#packages/syscall-shim/protocol';
 import type { Cpu } from '../types.ts';
+import { patchCode } from './code-patches.ts';
 import { cpuIdentity, cpuid, trapsCpuid } from './cpuid.ts';
-import { patchCpuid } from './cpuid-patches.ts';
+import { rewriteCall } from './direct-calls.ts';
 import { patchGoRuntime } from './go-patches.ts';
 
 /**
@@ -19,6 +20,7 @@ export const x64Cpu: Cpu = {
   emulateCpuid(channel, leaf, subleaf) {
     channel.queue(command.setCpuid, ...cpuid(leaf, subleaf).map((one) => one >>> 0));
   },
-  patchCode: patchCpuid,
+  patchCode,
+  rewriteCall,
   patchGoRuntime,
 };

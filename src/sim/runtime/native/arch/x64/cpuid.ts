@@ -86,7 +86,7 @@ export function cpuid(leaf: number, subleaf = 0): Registers {
 
 let canTrap: boolean | undefined;
 
-/** Otherwise code that `cpuid-patches.ts` cannot decode sees the host's CPU. */
+/** Otherwise code that `code-patches.ts` cannot decode sees the host's CPU. */
 export function trapsCpuid(): boolean {
   canTrap ??= launcher().realCall('arch_prctl', [ARCH_SET_CPUID, 1]) === 0;
   return canTrap;

@@ -49,12 +49,22 @@ const incidentalDraws = [
   'pcvalue', 'typeAssert', 'interfaceSwitch', 'fastexprand', 'makemap', 'makemap_small',
 ];
 
+/** The increments of wyrand, whose state has 32 bits since Go 1.27. */
+const increments = [
+  { pattern: /(?<=4[89] b[89a-f] )2f 64 bd 78 64 1d 76 a0 /g, size: 8 },
+  { pattern: /59 ca c5 53 /g, size: 4 },
+];
+
 /** With an increment of 0, wyrand returns its latest number again. */
 function keepRandomState(codeOf: CodeOf): Code[] {
-  const increment = /(?<=4[89] b[89a-f] )2f 64 bd 78 64 1d 76 a0 /g;
-  return incidentalDraws
-    .flatMap((name) => endsOf(increment, codeOf(`runtime.${name}`)))
-    .map((end) => ({ address: end - 8, bytes: words(0) }));
+  return incidentalDraws.flatMap((name) =>
+    increments.flatMap(({ pattern, size }) =>
+      endsOf(pattern, codeOf(`runtime.${name}`)).map((end) => ({
+        address: end - size,
+        bytes: Buffer.alloc(size),
+      })),
+    ),
+  );
 }
 
 const stubAddress = ({ loads }: ElfFile): number =>

@@ -50,7 +50,7 @@ function modRmBytes(modRm = 0, sib = 0): number {
 }
 
 /** NaN for an unknown instruction. */
-function endOf(code: Uint8Array, start: number): number {
+export function endOf(code: Uint8Array, start: number): number {
   let [at, z, addressBytes, isWide] = [start, 4, 8, false];
   for (; oneByteMap[code[at] ?? 0] === 'p'; at += 1) {
     if (code[at] === OPERAND_SIZE) z = 2;

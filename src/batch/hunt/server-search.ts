@@ -1,0 +1,90 @@
+/**
+ * The search that follows an election or operation test of a server. It runs short episodes, whose
+ * final phase checks only progress, and which record nothing for the hunt's coverage. As in the
+ * explorer, an episode gives no verdict: a suspect one runs again as a test.
+ */
+
+import { SeedFailure } from '#packages/core/errors';
+import { leadsIn } from '../../run/leads.ts';
+import type { SimulatedOutcome } from '../../run/outcome.ts';
+import { notDeterministic } from '../../run/programs/run-program.ts';
+import type { TestSpec } from '../../run/spec/spec.ts';
+import type { Explored } from '../../system-kind/episode.ts';
+import type { Attempt } from './attempt.ts';
+import { newSymptoms } from './known/match.ts';
+import { refusalIn } from './situations/refusal.ts';
+import type { HuntSubject } from './subject.ts';
+import { workMsOf } from './work.ts';
+
+interface Search {
+  readonly subject: HuntSubject;
+  /** Whether an episode that has this lead, and no failure, is worth a test. */
+  readonly wantsLead: (signature: string) => boolean;
+  readonly run: (spec: TestSpec) => Promise<SimulatedOutcome>;
+}
+
+interface Searched {
+  readonly explored: Explored;
+  readonly workMs: number;
+  /** The tests to try in turn, until one confirms what an episode has shown. */
+  readonly suspects: readonly TestSpec[];
+}
+
+/**
+ * Runs the episodes until one fails. The suspect is that episode, or else the first with a wanted
+ * lead.
+ */
+export async function searchEpisodes(
+  episodes: readonly TestSpec[],
+  { subject, wantsLead, run }: Search,
+): Promise<Searched> {
+  const explored = { episodes: 0, inputs: 0, suspects: 0 };
+  let workMs = 0;
+  let withLead: TestSpec | undefined;
+  for (const spec of episodes) {
+    const minimal = { ...spec, ...(spec.sim && { sim: { ...spec.sim, minimalFinalPhase: true } }) };
+    const outcome = await run(minimal).catch((error: unknown) => {
+      // The hunt's tests report a cluster that does not start, unless it only refuses an even size.
+      if (!(error instanceof SeedFailure)) throw error;
+    });
+    if (outcome === undefined || refusalIn(spec.seed, spec, subject, outcome)) continue;
+    explored.episodes += 1;
+    explored.inputs += outcome.counters.delivered;
+    workMs += workMsOf(spec, outcome);
+    const symptoms = newSymptoms(outcome.verdict);
+    if (symptoms.length > 0) {
+      // Only a stall needs the whole final phase. Any other failure is real, even if that phase
+      // happens to hide it.
+      const suspects = symptoms.every(({ by }) => by === 'liveness') ? [spec] : [spec, minimal];
+      return { explored: { ...explored, suspects: 1 }, workMs, suspects };
+    }
+    if (leadsIn(outcome.verdict).some(({ signature }) => wantsLead(signature))) withLead ??= spec;
+  }
+  return { explored, workMs, suspects: withLead ? [withLead] : [] };
+}
+
+/**
+ * Runs the suspects as tests, and returns the result that counts for their seed: the first that
+ * fails, or else `own`. With `takesLead`, one that has a lead also replaces that. Rejects with
+ * Undecided if an episode that has violated safety now passes.
+ */
+export async function confirmed(
+  own: Attempt,
+  suspects: readonly TestSpec[],
+  takesLead: boolean,
+  attempt: (spec: TestSpec) => Promise<Attempt>,
+): Promise<Attempt> {
+  let result = own;
+  for (const spec of suspects) {
+    const test = await attempt(spec);
+    const inferred = test.inferred ?? result.inferred;
+    if (newSymptoms(test.verdict).length > 0) return { ...test, inferred };
+    // This is the very test that has failed, unless its messages are now read in another way.
+    const mustFail = spec.sim?.minimalFinalPhase === true && test.inferred === undefined;
+    if (mustFail && test.verdict.kind !== 'undecided')
+      throw notDeterministic(spec, 'One failed, and the other did not.');
+    const counts = mustFail || (takesLead && leadsIn(test.verdict).length > 0);
+    result = { ...(counts ? test : result), inferred };
+  }
+  return result;
+}

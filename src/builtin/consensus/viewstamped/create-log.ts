@@ -1,9 +1,0 @@
-/** Viewstamped Replication as the core of a replicated log of the store's commands. */
-
-import type { LogCommand } from '#packages/core/kv/command';
-import type { CreateLog } from '../algorithm-kind.ts';
-import { viewstampedOptions } from './options.ts';
-import { createViewstamped } from './viewstamped.ts';
-
-export const createViewstampedLog: CreateLog = (config, options, durable, _random, nowMs) =>
-  createViewstamped<LogCommand>(config, viewstampedOptions(options), durable, nowMs);

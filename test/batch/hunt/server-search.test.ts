@@ -1,0 +1,128 @@
+import assert from 'node:assert/strict';
+import { SeedFailure } from '#packages/core/errors';
+import { planOf } from '#src/batch/hunt/generate/plan';
+import { episodesOf } from '#src/batch/hunt/generate/server-episodes';
+import { confirmed, searchEpisodes } from '#src/batch/hunt/server-search';
+import { addSystem } from '#src/systems/index';
+
+const system = 'searched-server';
+const subject = { system, workload: 'register' };
+const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
+
+describe("a server's search", () => {
+  before(() => {
+    addSystem(
+      { name: system, command: () => ['kv'], connect: () => ({}), leads: () => true },
+      `${system}.ts`,
+    );
+  });
+
+  describe('has episodes', () => {
+    it('only after election tests, each with a seed of its own', () => {
+      const all = seeds.map((seed) => episodesOf(subject, seed));
+      assert.deepEqual(
+        all.map(({ length }) => length),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 4 : 0)),
+      );
+      const episodes = all.flat();
+      assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
+      assert.deepEqual(new Set(episodes.map(({ nodes }) => nodes)), new Set([3, 4, 5]));
+      assert.deepEqual(
+        new Set(episodes.flatMap(({ finalChecks = [] }) => finalChecks)),
+        new Set(['survivors']),
+      );
+      const reactions = episodes.flatMap(({ schedule }) =>
+        schedule.filter(({ sequence }) => sequence === 'reactions'),
+      );
+      assert.ok(reactions.some(({ on, fault }) => on?.disk && fault.kind === 'power-loss'));
+    });
+
+    it("that keep the user's size, duration and faults", () => {
+      const fixed = { ...subject, nodes: 3, time: 9, nemesis: ['partition'] };
+      const episodes = seeds.flatMap((seed) => episodesOf(fixed, seed));
+      const traits = episodes.flatMap(({ nodes, time, schedule }) =>
+        schedule.map(({ fault }) => `${nodes} ${time} ${fault.kind}`),
+      );
+      assert.deepEqual(new Set(traits), new Set(['3 9 partition']));
+    });
+
+    it('unless the server is shipped, or costly to start', () => {
+      const costly = [{ hasCostlyStart: true }, { hasCostlyClients: true }];
+      for (const one of [{ system: 'etcd' }, ...costly.map((how) => ({ ...subject, ...how }))])
+        assert.deepEqual(
+          seeds.flatMap((seed) => episodesOf(one, seed)),
+          [],
+        );
+    });
+  });
+
+  const verdicts = {
+    passes: { kind: 'passed' },
+    fails: { kind: 'failed', by: 'checker', symptoms: [{ by: 'checker', signature: 'stale' }] },
+    stalls: { kind: 'failed', by: 'liveness', symptoms: [{ by: 'liveness', signature: 'stall' }] },
+    known: { kind: 'failed', by: 'checker', symptoms: [{ by: 'checker', known: {} }] },
+    lead: { kind: 'undecided', leads: [{ signature: 'new' }] },
+    fruitless: { kind: 'undecided', leads: [{ signature: 'old' }] },
+  };
+
+  for (const [results, suspect, episodes, suspects] of [
+    ['passes known fruitless', undefined, 3, 0],
+    ['passes fails fails', 1, 2, 1],
+    ['lead lead passes', 0, 3, 0],
+    ['lead fails passes', 1, 2, 1],
+    ['passes stalls fails', 1, 2, 1],
+    ['unstarted fails', 1, 1, 1],
+  ] as const) {
+    it(`suspects episode ${suspect} of: ${results}`, async () => {
+      const names = results.split(' ');
+      const specs = names.map((_, seed) => Object({ system, seed, sim: {} }));
+      const found = await searchEpisodes(specs, {
+        subject,
+        wantsLead: (signature) => signature === 'new',
+        async run({ seed, sim }) {
+          assert.equal(sim?.minimalFinalPhase, true);
+          const verdict = verdicts[names[seed]];
+          if (verdict === undefined) throw new SeedFailure('the cluster did not start');
+          return Object({ verdict, counters: { delivered: 10, events: 1, messages: 1 } });
+        },
+      });
+      // The whole final phase comes first. A safety violation counts without it too.
+      const phases = { fails: [undefined, true], stalls: [undefined], lead: [undefined] };
+      assert.deepEqual(
+        found.suspects.map(({ seed, sim }) => [seed, sim.minimalFinalPhase]),
+        (phases[names[suspect]] ?? []).map((isMinimal) => [suspect, isMinimal]),
+      );
+      assert.deepEqual(found.explored, { episodes, inputs: 10 * episodes, suspects });
+    });
+  }
+
+  /** Confirms a suspect with the whole final phase, and then with the minimal one. */
+  function confirm(results: string, takesLead = true) {
+    const names = results.split(' ');
+    const suspects = names.map((_, seed) => ({
+      system,
+      seed,
+      sim: { minimalFinalPhase: seed > 0 },
+    }));
+    return confirmed({ seed: 'own' }, suspects, takesLead, async ({ seed }) => ({
+      seed,
+      verdict: verdicts[names[seed]],
+    }));
+  }
+
+  for (const [results, takesLead, seed] of [
+    ['fails fails', true, 0],
+    ['passes fails', true, 1],
+    ['passes', true, 'own'],
+    ['lead', true, 0],
+    ['lead', false, 'own'],
+    ['passes lead', false, 1],
+  ]) {
+    it(`keeps result ${seed} after the tests: ${results}${takesLead ? '' : ', without leads'}`, async () => {
+      assert.equal((await confirm(results, takesLead)).seed, seed);
+    });
+  }
+
+  it('is inconclusive if a safety violation does not repeat', () =>
+    assert.rejects(confirm('passes passes'), /two simulations of seed 1 differ/));
+});
