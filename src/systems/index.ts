@@ -20,7 +20,7 @@ import { maelstromAdapter } from './maelstrom/adapter.ts';
 
 // These need no registered system: they read the traces of any run folder, also after a state
 // machine's file is gone.
-export { invariants } from '../builtin/checkers/invariants.ts';
+export { checkInvariants, invariants } from '../builtin/checkers/invariants.ts';
 export { describeCorner } from '../builtin/corner-figures.ts';
 export type { BuiltinObservers } from '../builtin/harness/simulator.ts';
 export type { RunningSystem, StartContext, SystemFlag, SystemKind } from '../system-kind/system.ts';

@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Anomaly, CheckResult, ShippedChecker } from '#checkers/checker';
+import type { Anomaly, CheckContext, CheckResult, ShippedChecker } from '#checkers/checker';
 import { checkEvents, type EventMonitor } from '#checkers/invariants/check-events';
 import { logMonitor } from '#checkers/invariants/log-monitor';
 import {
@@ -38,49 +38,56 @@ export const invariants = (): ShippedChecker => ({
   summary: 'the safety invariants of consensus hold in the protocol events of the nodes',
   judges: 'nodes',
   observationIn: counted('checked', 'protocol events checked'),
-  check({ folder, history, timeLimitMs }) {
-    const test = testIn(folder);
-    const traces = folder === undefined ? [] : openTraces(folder, test.traced);
-    try {
-      // Only a program with `events` begins its trace with this field.
-      if (traces.some(({ head }) => head?.['persistMs'] !== undefined)) {
-        return checkEvents(
-          merged(traces),
-          logMonitor(history, test.originNs, storageEffectOf, firingInWords),
-          timeLimitMs,
-        );
-      }
-      const isEmpty = traces.every(({ head }) => head === undefined);
-      const algorithm = isEmpty ? undefined : (test.algorithm ?? algorithmOf(traces));
-      if (folder === undefined || algorithm === undefined || traces.length > membersMax) {
-        const note = 'there are no traces of nodes that replicate a log';
-        if (test.traced.length === 0) return { valid: true, checked: 0, note };
-        return {
-          valid: 'unknown',
-          reason: `${note}, though the test was to leave some`,
-          checked: 0,
-        };
-      }
-      const members = traces.map(({ node }) => node);
-      // Merged by timestamp, with ties between nodes, so the order is not exact even in a
-      // simulation.
-      const initial = members.filter((node) => test.first.includes(node));
-      const settings = {
-        algorithm,
-        members,
-        initial: initial.length === 0 ? members : initial,
-        exact: false,
-        quorums: test.quorums,
-      };
-      const complete =
-        test.isLossless &&
-        members.every((node) => endsWithNewline(join(folder, 'nodes', node, 'trace.jsonl')));
-      return checkTraces(traces, settings, complete, { timeLimitMs, originNs: test.originNs });
-    } finally {
-      for (const trace of traces) trace.close();
-    }
-  },
+  check: (context) => checkInvariants(context),
 });
+
+/** `startNs` is time 0 on the clock of the traces, for a folder without a `test.json`. */
+export function checkInvariants(
+  { folder, history, timeLimitMs }: CheckContext,
+  startNs?: number,
+): CheckResult {
+  const test = testIn(folder);
+  const originNs = startNs ?? test.originNs;
+  const traces = folder === undefined ? [] : openTraces(folder, test.traced);
+  try {
+    // Only a program with `events` begins its trace with this field.
+    if (traces.some(({ head }) => head?.['persistMs'] !== undefined)) {
+      return checkEvents(
+        merged(traces),
+        logMonitor(history, originNs, storageEffectOf, firingInWords),
+        timeLimitMs,
+      );
+    }
+    const isEmpty = traces.every(({ head }) => head === undefined);
+    const algorithm = isEmpty ? undefined : (test.algorithm ?? algorithmOf(traces));
+    if (folder === undefined || algorithm === undefined || traces.length > membersMax) {
+      const note = 'there are no traces of nodes that replicate a log';
+      if (test.traced.length === 0) return { valid: true, checked: 0, note };
+      return {
+        valid: 'unknown',
+        reason: `${note}, though the test was to leave some`,
+        checked: 0,
+      };
+    }
+    const members = traces.map(({ node }) => node);
+    // Merged by timestamp, with ties between nodes, so the order is not exact even in a
+    // simulation.
+    const initial = members.filter((node) => test.first.includes(node));
+    const settings = {
+      algorithm,
+      members,
+      initial: initial.length === 0 ? members : initial,
+      exact: false,
+      quorums: test.quorums,
+    };
+    const complete =
+      test.isLossless &&
+      members.every((node) => endsWithNewline(join(folder, 'nodes', node, 'trace.jsonl')));
+    return checkTraces(traces, settings, complete, { timeLimitMs, originNs });
+  } finally {
+    for (const trace of traces) trace.close();
+  }
+}
 
 /** Identifies the algorithm by the first event of the traces. */
 function algorithmOf(traces: readonly NodeTrace[]): string | undefined {

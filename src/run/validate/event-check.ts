@@ -8,7 +8,7 @@ import { logsInFolder } from '#checkers/log-pattern';
 import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import { plain, plural } from '#reports/kit/text';
 import type { EventOffer, PatternMatches } from '../../system-kind/protocol.ts';
-import { invariants, type RunningSystem, type SystemKind } from '../../systems/index.ts';
+import { checkInvariants, type RunningSystem, type SystemKind } from '../../systems/index.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 import { logChecks } from './log-check.ts';
 
@@ -111,7 +111,8 @@ export async function checkRealEvents(
   await provokeEvents(system, offer, kind.electionTimeoutMs(options));
   // The logs are polled, and the traces are buffered.
   await sleep(pollMs);
-  const result = await invariants().check({ history: [], folder, timeLimitMs: Infinity });
+  const startNs = Number(process.hrtime.bigint()) - system.world.nowNs();
+  const result = checkInvariants({ history: [], folder, timeLimitMs: Infinity }, startNs);
   return [
     ...(await logChecks(logsInFolder(folder), kind.logRules?.(options))),
     ...eventChecks(offer, system.patternMatches?.()),

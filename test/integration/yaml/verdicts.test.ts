@@ -141,6 +141,17 @@ describe('a run of a YAML adapter', () => {
     assert.match(stderr, /the cluster forms.*\nnext: add `network: namespaces`/);
   });
 
+  it("counts the times of `adapter`'s evidence from the cluster's start", async () => {
+    const events = { leader: 'leader in term (?<term>\\d+)' };
+    const file = saved('store.mjs claims', { events });
+    const startMs = performance.now();
+    const { stdout } = await dissentInProcess(['adapter', file, '--nodes', '2'], {
+      env: { TMPDIR: folder },
+    });
+    const [, seconds] = /(\S+) s {2}n\d logged: leader in term 1/.exec(stdout) ?? [];
+    assert.ok(seconds >= 0 && seconds * 1000 < performance.now() - startMs, stdout);
+  });
+
   it('speaks gRPC in simulation, and repeats from its seed', async () => {
     const read = { rpc: 'Access', body: { key: '{key}' }, field: 'value' };
     const write = { rpc: 'Access', body: { key: '{key}', value: '{value}' } };
