@@ -27,7 +27,7 @@ const holdResponses: ToxicState = {
   name: 'answers',
   direction: 'downstream',
   toxicity: 1,
-  toxic: { kind: 'bandwidth', rateKBps: 0 },
+  toxic: { kind: 'hold' },
 };
 
 export type ProxiedCluster = Pick<RealCluster, 'nodes' | 'leaders' | 'setClientLine'>;

@@ -3,10 +3,10 @@
  * between two nodes, on which only the connecting node sends, or the route from clients to a node,
  * on which both sides do.
  *
- *     hold      bandwidth 0: bytes wait in the proxy and arrive on healing
+ *     hold      bytes wait in the proxy and arrive on healing
  *     drop      timeout 0: bytes are discarded, and healing closes the connection
  *     refuse    the proxy is disabled: connections are closed, and new ones refused
- *     quality   latency, bandwidth and slicer; loss is a stall, which is a temporary bandwidth of 0
+ *     quality   latency, bandwidth and slicer; loss is a stall, which is a temporary hold
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -92,9 +92,9 @@ export function desiredState(
   const style = strongest(stylesOf(faults));
   if (style === 'refuse') return { enabled: false, toxics: [] };
   const toxics: (readonly [string, Toxic])[] = [
-    ...(style === 'hold' ? [['hold', { kind: 'bandwidth', rateKBps: 0 }] as const] : []),
+    ...(style === 'hold' ? [['hold', { kind: 'hold' }] as const] : []),
     ...(style === 'drop' ? [['drop', { kind: 'timeout', timeoutMs: 0 }] as const] : []),
-    ...(isStalled ? [['stall', { kind: 'bandwidth', rateKBps: 0 }] as const] : []),
+    ...(isStalled ? [['stall', { kind: 'hold' }] as const] : []),
     ...qualityToxics(faults, channel),
   ];
   return {

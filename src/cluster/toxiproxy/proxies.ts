@@ -19,7 +19,9 @@ import {
   decodeProxies,
   decodeProxyState,
   decodeToxicState,
+  embeddedHold,
   encodeToxic,
+  type ServerToxic,
   upstreamHold,
 } from './wire.ts';
 
@@ -87,10 +89,10 @@ export function connectProxies(
     return /"version":\s*"([^"]*)"/.exec(text)?.[1] ?? text.trim();
   };
   let isUpstream: boolean | undefined;
-  const supported = async (toxic: Toxic): Promise<Toxic> => {
-    if (toxic.kind !== 'bandwidth' || toxic.rateKBps > 0) return toxic;
+  const supported = async (toxic: Toxic): Promise<ServerToxic> => {
+    if (toxic.kind !== 'hold') return toxic;
     isUpstream ??= !(await isEmbedded({ version }));
-    return isUpstream ? upstreamHold : toxic;
+    return isUpstream ? upstreamHold : embeddedHold;
   };
   return {
     url: client.host,
@@ -202,7 +204,7 @@ async function setToxic(
   client: Client,
   proxy: string,
   wanted: ToxicState,
-  toxic: Toxic,
+  toxic: ServerToxic,
 ): Promise<ToxicState> {
   // Only its name matters, which the client uses in request paths.
   const at = new ClientProxy(client, {

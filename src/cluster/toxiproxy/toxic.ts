@@ -4,11 +4,15 @@ import type { Address } from '#packages/core/address';
 
 export type Direction = 'upstream' | 'downstream';
 
-/** What a toxic does, by the server's type names; units are in the field names. */
+/**
+ * What a toxic does, by the server's type names except for `hold`; units are in the field names.
+ */
 export type Toxic =
   | { readonly kind: 'noop' }
   | { readonly kind: 'latency'; readonly latencyMs: number; readonly jitterMs: number }
-  /** 0 holds everything back until the toxic is removed. */
+  /** Holds everything back until the toxic is removed. Each server has its own form of it. */
+  | { readonly kind: 'hold' }
+  /** The rate is positive. */
   | { readonly kind: 'bandwidth'; readonly rateKBps: number }
   | { readonly kind: 'slow_close'; readonly delayMs: number }
   /**

@@ -7,12 +7,17 @@ import type { ProxyState, Toxic, ToxicState } from './toxic.ts';
 
 type Attributes = Readonly<Record<string, number>>;
 
+/** A toxic of a type that servers have. */
+export type ServerToxic = Exclude<Toxic, { readonly kind: 'hold' }>;
+
+export const embeddedHold = { kind: 'bandwidth', rateKBps: 0 } as const;
+
 /**
  * Upstream takes a bandwidth of 0 for no limit since 2.13. This latency holds data in any release.
  */
 export const upstreamHold = { kind: 'latency', latencyMs: 2 ** 31 - 1, jitterMs: 0 } as const;
 
-function attributesOf(toxic: Toxic): Attributes {
+function attributesOf(toxic: ServerToxic): Attributes {
   switch (toxic.kind) {
     case 'noop':
       return {};
@@ -39,7 +44,9 @@ function attributesOf(toxic: Toxic): Attributes {
 }
 
 /** The body that installs or updates this toxic. */
-export const encodeToxic = (state: ToxicState): ICreateToxicBody<Attributes> => ({
+export const encodeToxic = (
+  state: ToxicState & { readonly toxic: ServerToxic },
+): ICreateToxicBody<Attributes> => ({
   name: state.name,
   // The client's list of types lacks noop, which every server has.
   type: state.toxic.kind as ICreateToxicBody<Attributes>['type'],
@@ -87,14 +94,14 @@ function toxicOf(wire: z.infer<typeof toxicSchema>): Toxic {
     case 'noop':
       return { kind: wire.type };
     case 'latency':
-      if (wire.attributes.latency === upstreamHold.latencyMs)
-        return { kind: 'bandwidth', rateKBps: 0 };
+      if (wire.attributes.latency === upstreamHold.latencyMs) return { kind: 'hold' };
       return {
         kind: wire.type,
         latencyMs: wire.attributes.latency,
         jitterMs: wire.attributes.jitter,
       };
     case 'bandwidth':
+      if (wire.attributes.rate === embeddedHold.rateKBps) return { kind: 'hold' };
       return { kind: wire.type, rateKBps: wire.attributes.rate };
     case 'slow_close':
       return { kind: wire.type, delayMs: wire.attributes.delay };

@@ -79,9 +79,9 @@ describe('links over bidirectional connections', () => {
   it("hold only the source's traffic, on both connections", async () => {
     const { ab, ba, lines } = setUp();
     const seen = await lines.want('one', ['a->b'], cut('hold'));
-    assert.deepEqual([ab.words, ba.words], [['upstream bandwidth'], ['downstream bandwidth']]);
+    assert.deepEqual([ab.words, ba.words], [['upstream hold'], ['downstream hold']]);
     assert.deepEqual(seen, {
-      'a->b': 'bandwidth upstream rateKBps 0; responses bandwidth downstream rateKBps 0',
+      'a->b': 'hold upstream; responses hold downstream',
     });
     await lines.heal('one');
     assert.deepEqual([ab.words, ba.words], [[], []]);

@@ -198,7 +198,7 @@ describe('links', () => {
   it('return the state read back from the proxy', async () => {
     const { links } = setUp('n1->n2');
     assert.deepEqual(await links.cut('a', [link('n1->n2')], 'hold'), {
-      'n1->n2': 'bandwidth upstream rateKBps 0',
+      'n1->n2': 'hold upstream',
     });
     assert.deepEqual(await links.cut('b', [link('n1->n2')], 'refuse'), { 'n1->n2': 'disabled' });
   });
@@ -218,7 +218,7 @@ describe('links', () => {
     assert.match(text(), /rateKBps 2\b/);
     assert.match(text(), /slicer upstream averageBytes 10/);
     await links.cut('d', [link('n1->n2')], 'hold');
-    assert.match(text(), /latencyMs 160 .*rateKBps 0/);
+    assert.match(text(), /latencyMs 160 .*hold upstream/);
     await links.heal('c');
     await links.heal('a');
     await links.heal('d');

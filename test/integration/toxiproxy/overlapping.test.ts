@@ -45,7 +45,7 @@ forBothServers('under overlapping faults', ({ kind }) => {
       await sleep(noticedMs);
       for (const owner of order) await lines.heal(owner);
       const seen = await lines.want('c', [name], { kind: 'cut', style: 'hold' });
-      assert.deepEqual(seen, { [name]: 'bandwidth upstream rateKBps 0' });
+      assert.deepEqual(seen, { [name]: 'hold upstream' });
       await sleep(noticedMs);
       await lines.heal('c');
       const again = await bench.dial(port);

@@ -16,7 +16,8 @@ const upstream = { host: '127.0.0.1', port: 9 };
 const everyToxic: readonly Toxic[] = [
   { kind: 'noop' },
   { kind: 'latency', latencyMs: 5, jitterMs: 1 },
-  { kind: 'bandwidth', rateKBps: 0 },
+  { kind: 'hold' },
+  { kind: 'bandwidth', rateKBps: 7 },
   { kind: 'slow_close', delayMs: 3 },
   { kind: 'timeout', timeoutMs: 0 },
   { kind: 'reset_peer', timeoutMs: 9 },
