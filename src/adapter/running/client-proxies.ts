@@ -12,7 +12,7 @@ import { toxiproxyOptions } from '../../cluster/network/proxy-layer.ts';
 import { clientMeter } from '../../cluster/network/traffic-meters.ts';
 import { reservePorts } from '../../cluster/ports.ts';
 import { startToxiproxy } from '../../cluster/toxiproxy/discover.ts';
-import { connectProxies } from '../../cluster/toxiproxy/proxies.ts';
+import { connectProxies, isEmbedded } from '../../cluster/toxiproxy/proxies.ts';
 import { toxiproxyText } from '../../cluster/toxiproxy/server.ts';
 import { trackProxy } from '../../cluster/usage/harness.ts';
 import type { StartContext } from '../../system-kind/system.ts';
@@ -55,7 +55,8 @@ export async function startClientProxies(
     upstream: upstreams[i] as Address,
   }));
   const api = connectProxies(server.url, { timeoutMs: limits.proxyRequest });
-  const fleet = owner.use(await createProxies(api, plans, server.kind !== 'embedded'));
+  const isUpstream = !isEmbedded(server.version);
+  const fleet = owner.use(await createProxies(api, plans, isUpstream));
   const proxyOf = (node: string) => fleet.line(`${prefix}-${node}`);
   const setClientLine: Network['setClientLine'] = (node, state) =>
     reconcile(proxyOf(node), node, state);
@@ -63,7 +64,6 @@ export async function startClientProxies(
   const lines = proxiedLines(proxies, ['upstream', 'downstream'], seed);
   owner.defer(() => lines.stop());
   const description = bypassProxies ? bypassedText : toxiproxyText(server);
-  const meters =
-    server.kind === 'embedded' ? { clients: clientMeter(api, (node) => `${prefix}-${node}`) } : {};
+  const meters = isUpstream ? {} : { clients: clientMeter(api, (node) => `${prefix}-${node}`) };
   return { description, clients: clientsOver(lines), meters, address, setClientLine };
 }

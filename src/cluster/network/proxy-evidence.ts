@@ -52,7 +52,7 @@ function countersOf(plan: ClusterPlan, servers: Servers): Promise<readonly Count
   const counters = [...servers].flatMap(([machine, server]) => {
     const own = plan.proxies.filter((one) => one.machine === machine && names.has(one.name));
     const choose = async (): Promise<Counts> =>
-      (await isEmbedded(server)) ? () => server.carried() : connectionCounts(own);
+      isEmbedded(await server.version()) ? () => server.carried() : connectionCounts(own);
     return own.length === 0 ? [] : [choose()];
   });
   return Promise.all(counters);
@@ -87,7 +87,7 @@ export async function proxyEvidence(
   return {
     countsBytes:
       counters.length > 0 &&
-      (await Promise.all([...servers.values()].map(isEmbedded))).every(Boolean),
+      (await Promise.all([...servers.values()].map((one) => one.version()))).every(isEmbedded),
     async carried() {
       const counts = await Promise.all(counters.map((count) => count()));
       if (counts.includes(undefined)) return undefined;

@@ -12,7 +12,7 @@ import type { Machine } from '../machine.ts';
 import { type Placement, planCluster, portsNeeded } from '../plan.ts';
 import { reservePorts } from '../ports.ts';
 import { startToxiproxy } from '../toxiproxy/discover.ts';
-import { connectProxies, type Proxies } from '../toxiproxy/proxies.ts';
+import { connectProxies, isEmbedded, type Proxies } from '../toxiproxy/proxies.ts';
 import { type ToxiproxyOptions, toxiproxyText } from '../toxiproxy/server.ts';
 import { trackProxy } from '../usage/harness.ts';
 import { type LineProxy, proxiedLines, reconcile } from './lines.ts';
@@ -98,12 +98,12 @@ export async function startProxyLayer(
   void toxiproxy.died.then(request.onHarnessFailure);
   signal.throwIfAborted();
   const local = connectProxies(toxiproxy.url, { timeoutMs: limits.proxyRequest });
-  const isEmbedded = toxiproxy.version.includes('embedded');
+  const isUpstream = !isEmbedded(toxiproxy.version);
   const servers = new Map<Machine, Proxies>([[here, local], ...(layout.servers ?? [])]);
   const fleetOf = new Map<string, ProxyFleet>();
   for (const [machine, server] of servers) {
     const own = plan.proxies.filter((proxy) => proxy.machine === machine);
-    const fleet = owner.use(await createProxies(server, own, toxiproxy.kind !== 'embedded'));
+    const fleet = owner.use(await createProxies(server, own, isUpstream));
     for (const { name } of own) fleetOf.set(name, fleet);
   }
   const line = (name: string): LineProxy => {
@@ -118,11 +118,11 @@ export async function startProxyLayer(
   return {
     plan,
     prefix,
-    isEmbedded,
+    isEmbedded: !isUpstream,
     local,
-    meters: isEmbedded
-      ? { clients: clientMeter(local, (node) => plan.clientProxies.get(node)) }
-      : {},
+    meters: isUpstream
+      ? {}
+      : { clients: clientMeter(local, (node) => plan.clientProxies.get(node)) },
     servers,
     lines,
     description: request.bypassProxies ? bypassedText : toxiproxyText(toxiproxy),

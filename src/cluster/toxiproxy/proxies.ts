@@ -72,8 +72,8 @@ export interface Proxies {
 /** Bytes since the proxy was created, by direction. */
 export type ByteCounts = Readonly<Record<Direction, number>>;
 
-export const isEmbedded = async (server: Pick<Proxies, 'version'>): Promise<boolean> =>
-  (await server.version()).endsWith('+dissent.embedded');
+/** Whether a server of this version is Dissent's own, also if it was started separately. */
+export const isEmbedded = (version: string): boolean => version.endsWith('+dissent.embedded');
 
 /** `timeoutMs` limits each request (default 5000), and `fetch` replaces the transport. */
 export function connectProxies(
@@ -91,7 +91,7 @@ export function connectProxies(
   let isUpstream: boolean | undefined;
   const supported = async (toxic: Toxic): Promise<ServerToxic> => {
     if (toxic.kind !== 'hold') return toxic;
-    isUpstream ??= !(await isEmbedded({ version }));
+    isUpstream ??= !isEmbedded(await version());
     return isUpstream ? upstreamHold : embeddedHold;
   };
   return {
