@@ -8,14 +8,15 @@ import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInput, HarnessFailure, messageOf } from '#packages/core/errors';
 import { isExecutable } from '#packages/core/executable';
-import { connectProxies } from './proxies.ts';
+import { requireHold } from './preflight.ts';
+import { connectProxies, isEmbedded } from './proxies.ts';
 import type { Toxiproxy, ToxiproxyOptions } from './server.ts';
 import { startChild } from './start.ts';
 
 /**
  * Resolves once the server responds. Throws BadInput for an unusable URL or TOXIPROXY_SERVER, and
- * HarnessFailure with the log tail if the server does not start. A started server exits with this
- * process, even if this one is killed.
+ * HarnessFailure with the log tail if the server does not start. An upstream server must also pass
+ * `requireHold`. A started server exits with this process, even if this one is killed.
  */
 export async function startToxiproxy(options: ToxiproxyOptions): Promise<Toxiproxy> {
   const env = options.env ?? process.env;
@@ -26,7 +27,11 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Toxipro
   if (options.prefer !== 'real') return startChild({ kind: 'embedded' }, options);
   const binary = findRealServer(env);
   if (binary === undefined) throw new HarnessFailure(notFound(env));
-  return startChild({ kind: 'real', binary }, options);
+  await using owner = new AsyncDisposableStack();
+  const server = owner.use(await startChild({ kind: 'real', binary }, options));
+  await requireHold(server);
+  owner.move();
+  return server;
 }
 
 /**
@@ -65,6 +70,11 @@ next: use the embedded server, name the binary in TOXIPROXY_SERVER, or build it 
   go install github.com/Shopify/toxiproxy/v2/cmd/server@v2.13.0
   cd "$(go env GOPATH)/bin" && mv server toxiproxy-server`;
 
+/**
+ * The URLs of the running servers that have passed the preflight. A campaign has many runs on one.
+ */
+const proven = new Set<string>();
+
 async function useExternal(url: string): Promise<Toxiproxy> {
   if (!URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol))
     throw new BadInput(`The Toxiproxy URL is "${url}"; it must look like http://127.0.0.1:8474.`);
@@ -76,7 +86,7 @@ async function useExternal(url: string): Promise<Toxiproxy> {
         { cause: error },
       );
     });
-  return {
+  const server: Toxiproxy = {
     url: url.replace(/\/+$/, ''),
     kind: 'external',
     version,
@@ -84,4 +94,9 @@ async function useExternal(url: string): Promise<Toxiproxy> {
     stop: async () => {},
     [Symbol.asyncDispose]: async () => {},
   };
+  if (!isEmbedded(version) && !proven.has(server.url)) {
+    await requireHold(server);
+    proven.add(server.url);
+  }
+  return server;
 }
