@@ -1,6 +1,6 @@
 /**
- * A mock of an upstream Toxiproxy that confirms toxics without applying them. As a program, it takes
- * upstream's `-host HOST -port PORT`.
+ * A mock of an upstream Toxiproxy that confirms toxics without applying them. As a program, it
+ * takes upstream's `-host HOST -port PORT`.
  */
 
 import { once } from 'node:events';

@@ -8,7 +8,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { watchClocks } from '#nemesis/observe/clocks';
 import { executableIn } from '#packages/core/executable';
 import { processClockSupport } from '#src/cluster/clock-support';
@@ -36,6 +35,15 @@ async function everyLanguage() {
     python: { command: ['python3', source('timers.py')], kinds: 'sleep event asyncio' },
     node: { command: [process.execPath, source('timers.mjs')], kinds: 'timer' },
   };
+}
+
+/** Retries an assertion until it holds. Throws its last error on timeout. */
+async function eventually(assertion: () => unknown): Promise<void> {
+  const holds = async () => {
+    await assertion();
+    return true;
+  };
+  await until('the assertion', () => holds().catch(() => false)).catch(holds);
 }
 
 async function start(programs, spanMs: number, folder: string, clock = 'process') {
@@ -67,16 +75,22 @@ async function start(programs, spanMs: number, folder: string, clock = 'process'
         elapsedMs: [...log.matchAll(new RegExp(`^${kind} (\\d+)\n`, 'gm'))].map(([, ms]) => +ms),
       }));
     });
-  /** Starts a drift. Returns a function that heals it, and resolves with each node's evidence. */
-  async function drift(rate: number) {
-    await Promise.all(cluster.nodes.map((node) => cluster.clocks.adjust('drift', node, { rate })));
-    const watches = cluster.nodes.map((node) => watchClocks(cluster, [node], 'any'));
-    return async () => {
-      await cluster.clocks.release('drift');
-      return Promise.all(watches.map(async (observe) => observe()));
+  /** Starts a drift. `evidence` resolves with that of each node so far. */
+  async function drift(rate: number, nodes = cluster.nodes) {
+    await Promise.all(nodes.map((node) => cluster.clocks.adjust('drift', node, { rate })));
+    const watches = nodes.map((node) => watchClocks(cluster, [node], 'any'));
+    return {
+      evidence: () => Promise.all(watches.map(async (observe) => observe())),
+      heal: () => cluster.clocks.release('drift'),
     };
   }
-  return { waits, drift, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]() };
+  const driftedWaits = (node: string): number => cluster.meters?.timers?.(node)?.driftedWaits ?? 0;
+  return {
+    waits,
+    drift,
+    driftedWaits,
+    [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
+  };
 }
 
 describe('the timers of real processes', () => {
@@ -90,22 +104,27 @@ describe('the timers of real processes', () => {
     programs = await everyLanguage();
   });
 
-  const assertTested = (evidence) =>
-    assert.deepEqual(
-      evidence.filter(({ kind }) => kind !== 'observed'),
-      [],
-    );
+  /** Heals a drift once every node has run under it, and asserts that it was tested. */
+  async function healWhenTested({ evidence, heal }) {
+    const assertTested = async () =>
+      assert.deepEqual(
+        (await evidence()).filter(({ kind }) => kind !== 'observed'),
+        [],
+      );
+    await eventually(assertTested);
+    await heal();
+    await assertTested();
+  }
 
   it('fire early under a fast clock, even if they were set before the drift', async () => {
     const spanMs = 60_000;
     await using folder = await temporaryFolder();
     await using nodes = await start(programs, spanMs, folder.path);
-    const heal = await nodes.drift(100);
+    const drift = await nodes.drift(100);
     const late = () => nodes.waits().filter(({ elapsedMs }) => elapsedMs.length < 2);
     // In true time, the second wait would end only after two minutes.
-    for (let ms = 0; ms < spanMs / 2 && late().length > 0; ms += 100) await delay(100);
-    assert.deepEqual(late(), []);
-    assertTested(await heal());
+    await eventually(() => assert.deepEqual(late(), []));
+    await healWhenTested(drift);
     for (const { name, elapsedMs } of nodes.waits()) {
       // Node's timers count from the start of a turn of its event loop.
       assert.ok(Math.min(...elapsedMs) > spanMs * 0.9, `${name}: ${elapsedMs}`);
@@ -115,21 +134,22 @@ describe('the timers of real processes', () => {
   it('fire late under a slow clock, and on time once it is healed', async () => {
     const spanMs = 300;
     await using folder = await temporaryFolder();
-    await using nodes = await start(programs, spanMs, folder.path);
-    const heal = await nodes.drift(0.01);
+    const control = { ...programs.c, kinds: 'nanosleep' };
+    await using nodes = await start({ control, ...programs }, spanMs, folder.path);
+    const drift = await nodes.drift(0.01, Object.keys(programs));
     const firedSince = (before) =>
       nodes.waits().map(({ name, elapsedMs }, i) => ({
         name,
         times: elapsedMs.length - before[i].elapsedMs.length,
       }));
     const atStart = nodes.waits();
-    await delay(4 * spanMs);
+    await until('four timeouts on true time', async () => firedSince(atStart)[0].times >= 4);
     // One wait may have been almost over.
     assert.deepEqual(
-      firedSince(atStart).filter(({ times }) => times > 1),
-      [],
+      firedSince(atStart).flatMap(({ name, times }) => (times > 1 ? [name] : [])),
+      ['control nanosleep'],
     );
-    assertTested(await heal());
+    await healWhenTested(drift);
     const atHeal = nodes.waits();
     await until('two more timeouts of each kind', async () =>
       firedSince(atHeal).every(({ times }) => times >= 2),
@@ -145,20 +165,30 @@ describe('the timers of real processes', () => {
     };
     const own = Object.keys(causes).map((kinds, i) => [`n${i}`, { ...programs.c, kinds }]);
     await using folder = await temporaryFolder();
-    await using nodes = await start(Object.fromEntries(own), 60_000, folder.path);
-    const heal = await nodes.drift(20);
-    await delay(200);
-    const evidence = await heal();
-    for (const [i, cause] of Object.values(causes).entries()) {
-      assert.match(evidence[i].cause ?? 'tested', cause);
-    }
+    await using nodes = await start(Object.fromEntries(own), 600_000, folder.path);
+    const { evidence, heal } = await nodes.drift(20);
+    await until('a wait at the rate of the drift on each node that polls', async () =>
+      ['n0', 'n1', 'n2'].every((node) => nodes.driftedWaits(node) > 0),
+    );
+    await heal();
+    // The heal interrupts every wait, and a thread shows its system call only once it is back in
+    // it.
+    await eventually(async () => {
+      const seen = await evidence();
+      for (const [i, cause] of Object.values(causes).entries()) {
+        assert.match(seen[i].cause ?? 'tested', cause);
+      }
+    });
   });
 
   it("leave a drift untested with `clock: 'vdso'`, although the clock is read", async () => {
     await using folder = await temporaryFolder();
     await using nodes = await start({ node: programs.node }, 20, folder.path, 'vdso');
-    const heal = await nodes.drift(20);
-    await delay(200);
-    assert.equal((await heal())[0].kind, 'missed');
+    const { evidence, heal } = await nodes.drift(20);
+    const fired = () => nodes.waits()[0].elapsedMs.length;
+    const atStart = fired();
+    await until('a whole wait under the drift', async () => fired() >= atStart + 2);
+    await heal();
+    assert.equal((await evidence())[0].kind, 'missed');
   });
 });
