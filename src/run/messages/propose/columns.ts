@@ -92,6 +92,28 @@ export const isPositional = (path: string): boolean => /(^|\.)\d+$/.test(path);
 /** Whether a value is neither null nor a Boolean. */
 export const isData = (value: unknown): boolean => value !== null && !isBoolean(value);
 
+/**
+ * Adds the addresses of the messages' wrapper. Node IDs are small integers too, so within one type
+ * they may agree with its terms or ballots.
+ */
+export function withAddresses(types: readonly MessageType[]): MessageType[] {
+  const all = types.flatMap(({ samples }) => samples);
+  const isAddress = (path: string): boolean =>
+    all.every(({ fields }) => fields.has(path)) &&
+    isFixedBy('from', all, path) !== isFixedBy('to', all, path);
+  const addresses = new Set(all[0]?.fields.keys().filter(isAddress));
+  return types.map((type) => ({ ...type, addresses }));
+}
+
+/** Returns the fields of a type that may hold a term or a ballot. */
+export const dataPathsIn = ({ fields, addresses }: MessageType, fits = isData): string[] =>
+  pathsIn(fields, fits).filter((path) => !addresses?.has(path));
+
+/**
+ * Removes the names of tuple variants from a path, so that it compares with that of another type.
+ */
+const withoutVariants = (path = ''): string => path.replace(/(?<=^|\.)[A-Z]\w*\.(?=\d)/g, '');
+
 /** Returns the items with the highest score, if that is positive. */
 export function bestOf<T>(items: readonly T[], scoreOf: (item: T) => number): T[] {
   const scores = items.map(scoreOf);
@@ -111,10 +133,11 @@ export interface Source {
  */
 export function repetitionOf(
   source: Source,
-  { samples, fields }: MessageType,
+  type: MessageType,
   minFraction: number,
   ends: readonly End[] = ['from', 'to'],
 ): string | undefined {
+  const { samples } = type;
   const pairsIn = (all: readonly Sample[], path: string, end: End): Set<string> =>
     new Set(all.map((one) => `${one.message[end]} ${textAt(one, path)}`));
   const known = valuesAt(source.type.samples, source.path);
@@ -123,7 +146,7 @@ export function repetitionOf(
   const knownFraction = (path: string): number =>
     fractionOf(spread, (one) => known.has(textAt(one, path)));
   const best = bestOf(
-    pathsIn(fields, isData).filter((path) => knownFraction(path) >= minFraction),
+    dataPathsIn(type).filter((path) => knownFraction(path) >= minFraction),
     (path) => Math.max(...ends.map((end) => pairsIn(samples, path, end).intersection(owned).size)),
   );
   return preferred(
@@ -138,5 +161,7 @@ export function repetitionOf(
 /** Whether another type returns a field's values to their senders, which a sender's ID is not. */
 export const isEchoed = (source: Source, types: readonly MessageType[]): boolean =>
   types.some(
-    (one) => one !== source.type && repetitionOf(source, one, 0.5, ['to']) === source.path,
+    (one) =>
+      one !== source.type &&
+      withoutVariants(repetitionOf(source, one, 0.5, ['to'])) === withoutVariants(source.path),
   );

@@ -17,6 +17,7 @@ import { stepsOf } from '../../../system-kind/messages/values.ts';
 import type { LiveFormat } from '../live.ts';
 import { typedListsIn, withoutBatches } from './batches.ts';
 import { combinedMappings } from './builds.ts';
+import { withAddresses } from './columns.ts';
 import { withDirections } from './directions.ts';
 import type { Contradiction, NoteField } from './matches.ts';
 import { lacksTie } from './paxos/ballot-order.ts';
@@ -144,7 +145,7 @@ function recognized(all: Types): Pick<Guess, 'mappings' | 'notes'> & { readonly 
 }
 
 function guessFor(all: Types, pairing?: TrafficSettings['pairing']): Guess {
-  const { mappings, notes, types } = recognized(all);
+  const { mappings, notes, types } = recognized(withAddresses(all));
   const stateless = statelessTypes(types, mappedIn({ messages: mappings }));
   const traffic = { ...(pairing && { pairing }), ...(stateless.length > 0 && { stateless }) };
   const samples = samplesOf(all);

@@ -2,6 +2,7 @@
 
 import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
 import {
+  dataPathsIn,
   hasOneSenderPerValue,
   isEchoed,
   repetitionOf,
@@ -10,7 +11,7 @@ import {
   variesOnLinks,
 } from './columns.ts';
 import { listIn, termOfEntries } from './raft-log.ts';
-import { fieldNamed, isNumeric, type MessageType, pathsIn, preferred } from './samples.ts';
+import { fieldNamed, isNumeric, type MessageType, preferred } from './samples.ts';
 
 const termNames = [
   /^(current|curr?|candidates?|leaders?|sender|voter|follower|my|c)?(term|epoch)(id|number|num|no)?$/,
@@ -42,7 +43,7 @@ const minLedFraction = 0.15;
 /** Returns the fields of a type that have one sender per value, and bound the terms of entries. */
 function leaderTermsIn(type: MessageType): Source[] {
   const { samples, fields } = type;
-  return pathsIn(fields, isNumeric).flatMap((path) => {
+  return dataPathsIn(type, isNumeric).flatMap((path) => {
     const entries =
       hasOneSenderPerValue(samples, path) &&
       valuesAt(samples, path).size > 1 &&

@@ -28,6 +28,8 @@ export interface MessageType {
   readonly selector: Selector;
   readonly samples: readonly Sample[];
   readonly fields: readonly Fields[];
+  /** The fields that name the sender or the receiver in every message of the run. */
+  readonly addresses?: ReadonlySet<string>;
   /** The fields that were found by their values. They take precedence over names. */
   readonly layout?: Pick<MessageMapping, 'term' | 'ballot' | 'group' | 'slot' | 'value'>;
 }

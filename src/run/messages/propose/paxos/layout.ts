@@ -6,6 +6,7 @@
 import { integerOf } from '../../../../system-kind/messages/values.ts';
 import {
   bestOf,
+  dataPathsIn,
   determines,
   fractionOf,
   hasOneSenderPerValue,
@@ -55,7 +56,7 @@ function ballotOf(
     isScalar(exampleAt(prepare, path))
       ? /^\W?\d/.test(String(exampleAt(prepare, path)))
       : partsOfBallot(samples, path) !== undefined;
-  const repeated = pathsIn(fields, isData).filter(
+  const repeated = dataPathsIn(prepare).filter(
     (path) =>
       !isFixedBy('to', samples, path) &&
       isOrdered(path) &&

@@ -78,6 +78,7 @@ function listedReports(
   ballotsIn: BallotsIn,
   accept: MessageMapping,
   accepts: readonly Matched[],
+  ownBallot: Paths,
 ): MessageMapping | undefined {
   const keyOf = (one: Fields, slot: Paths, ballot: Paths): string =>
     textAt({ fields: one }, [slot ?? [], ballot ?? []].flat());
@@ -85,24 +86,25 @@ function listedReports(
     accepts.map(({ sample }) => keyOf(sample.fields, accept.slot, accept.ballot)),
   );
   const ballots = new Set(accepts.map(({ sample }) => textAt(sample, accept.ballot)));
-  const candidates = pathsIn(fields, (value) => Boolean(keyedEntries(value)?.length)).flatMap(
-    (path) => {
-      const items = spreadOf(
-        spreadOf(fields).flatMap((one) => keyedEntries(valueIn(one, path)) ?? []),
-      ).map(fieldsIn);
-      const slots = pathsIn(items, isScalar);
-      return ballotsIn(items)
-        .filter((paths) => items.some((one) => ballots.has(textAt({ fields: one }, paths))))
-        .flatMap((entryBallot) =>
-          slots
-            .filter((slot) => !overlaps(slot, entryBallot))
-            .map((entryIndex) => ({
-              mapping: { entries: marked(fields, path), entryIndex, entryBallot },
-              keys: items.map((one) => keyOf(one, entryIndex, entryBallot)),
-            })),
-        );
-    },
-  );
+  // An enum variant looks like a map with one entry, which has the promise's own ballot and slot.
+  const mayBeReports = (value: unknown, path: string): boolean =>
+    !overlaps(path, ownBallot) && Boolean(keyedEntries(value)?.length);
+  const candidates = pathsIn(fields, mayBeReports).flatMap((path) => {
+    const items = spreadOf(
+      spreadOf(fields).flatMap((one) => keyedEntries(valueIn(one, path)) ?? []),
+    ).map(fieldsIn);
+    const slots = pathsIn(items, isScalar);
+    return ballotsIn(items)
+      .filter((paths) => items.some((one) => ballots.has(textAt({ fields: one }, paths))))
+      .flatMap((entryBallot) =>
+        slots
+          .filter((slot) => !overlaps(slot, entryBallot))
+          .map((entryIndex) => ({
+            mapping: { entries: marked(fields, path), entryIndex, entryBallot },
+            keys: items.map((one) => keyOf(one, entryIndex, entryBallot)),
+          })),
+      );
+  });
   const fitting = candidates.filter(
     ({ keys }) => fractionOf(keys, (key) => proposed.has(key)) >= minProposedFraction,
   );
@@ -175,7 +177,7 @@ export function checkedReports(
   const reports: MessageMapping = isNamed
     ? named
     : (sole(singles) ??
-      listedReports(fields, ballotsIn, accept, accepts) ??
+      listedReports(fields, ballotsIn, accept, accepts, promise.ballot) ??
       (isPerSlot ? named : {}));
   const reporting = promises(reports);
   const unfounded = firstUnfounded(reporting, accepts);
