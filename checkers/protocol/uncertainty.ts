@@ -19,6 +19,8 @@ export class Uncertainty {
   readonly toleratesMinority: boolean;
   /** Whether a mapping would match a follower's rejection of an append. */
   readonly seesRejections: boolean;
+  /** Whether a heartbeat's `prevTerm` proves an entry that no other message has shown. */
+  readonly trustsHeartbeats: boolean;
   /** While it is set, `reconfigured` is empty. */
   assumesFixedMembers = false;
   /** Why a message of an unknown type was not decoded. It may have been any message. */
@@ -29,7 +31,8 @@ export class Uncertainty {
   /** Within `assuming`: what was relied on. */
   #assumed: Map<string, Excuse> | undefined;
 
-  constructor(toleratesMinority: boolean, seesRejections: boolean) {
+  constructor(toleratesMinority: boolean, seesRejections: boolean, trustsHeartbeats: boolean) {
+    this.trustsHeartbeats = trustsHeartbeats;
     this.seesRejections = seesRejections;
     this.toleratesMinority = toleratesMinority;
   }

@@ -60,12 +60,6 @@ describe("a prevTerm that contradicts its sender's messages", () => {
     assert.deepEqual(found()[0], ['I4 leader-completeness', 'I5 state-machine-safety']);
   });
 
-  it('is none if only another leader had sent the committed entry', () => {
-    const { heartbeat, found } = afterFailover('n2');
-    heartbeat(2, 2);
-    assert.deepEqual(found(), [['I4 leader-completeness', 'I5 state-machine-safety'], []]);
-  });
-
   it('is none if its sender may have been deposed', () => {
     const { append, heartbeat, elect, found } = afterFailover('n2');
     append('n1', '1122', 2, 2);
@@ -78,5 +72,79 @@ describe("a prevTerm that contradicts its sender's messages", () => {
     const { heartbeat, found } = afterFailover('n1', { confirmedRules: ['log-matching'] });
     heartbeat(2, 2);
     assert.deepEqual(found(), [[contradiction], []]);
+  });
+});
+
+for (const isInferred of [false, true]) {
+  describe(`a heartbeat that follows an unseen entry, with ${isInferred ? 'an inferred' : 'a written'} mapping`, () => {
+    const cluster = (settings = {}) => afterFailover('n2', { isInferred, ...settings });
+
+    it('is a lead if another leader has committed another term there', () => {
+      const { append, heartbeat, found, result } = cluster();
+      heartbeat(2, 2);
+      assert.deepEqual(found(), [[], [contradiction]]);
+      assert.match(result().reason ?? '', /index 2 has term 2, but n1 had committed term 1 for it/);
+      append('n3', '112', 2, 2)();
+      assert.deepEqual(found(), [[], [contradiction]]);
+    });
+
+    it('is a lead if its sender then sends another term there', () => {
+      const { append, heartbeat, found } = cluster();
+      heartbeat(3, 1);
+      assert.deepEqual(found(), [[], []]);
+      append('n3', '112', 2, 2)();
+      append('n3', '112', 3, 3)();
+      assert.deepEqual(found(), [[], [contradiction]]);
+    });
+  });
+}
+
+describe('a heartbeat that shows a diverged log', () => {
+  const diverged = ['I4 leader-completeness', 'I5 state-machine-safety'];
+
+  it('fails once the entry itself is sent', () => {
+    const { append, heartbeat, found } = afterFailover('n2');
+    heartbeat(2, 2)({ term: 2, ok: false });
+    append('n3', '12', 1, 2);
+    assert.deepEqual(found()[0], diverged);
+  });
+
+  it('fails once an append with entries follows that entry', () => {
+    const { append, heartbeat, found } = afterFailover('n2');
+    heartbeat(2, 2);
+    append('n3', '122', 2, 2);
+    assert.deepEqual(found()[0], diverged);
+  });
+
+  it('fails at once if its sender was sent that entry', () => {
+    const { elect, found } = afterFailover('n2');
+    elect('n1', 3, '11', ['n3'])('n3', '113', 2, 2)();
+    const again = elect('n2', 4, '11', ['n1']);
+    again('n1', '114', 2, 2)();
+    again('n1', '114', 3, 3)();
+    elect('n3', 5, '113', ['n1'])('n1', '113', 3, 3);
+    assert.ok(diverged.every((name) => found()[0]?.includes(name)));
+  });
+
+  it('fails at once if `log-matching` is confirmed', () => {
+    const { heartbeat, found } = afterFailover('n2', { confirmedRules: ['log-matching'] });
+    heartbeat(2, 2);
+    assert.deepEqual(found(), [diverged, []]);
+  });
+
+  it('is a lead if it commits an entry that a later leader lacks', () => {
+    const { send, elect, found } = afterFailover('n2', { skipRules: ['commit-quorum'] });
+    send('n2', 'n3', 'append', { term: 2, prev: 3, prevTerm: 2, entries: [], commit: 3 });
+    elect('n1', 3, '11', ['n3'])('n3', '113', 2, 2);
+    assert.deepEqual(found(), [[], [contradiction]]);
+  });
+
+  it('is none if a later leader has committed the other entry', () => {
+    const { heartbeat, elect, found } = afterFailover('n2');
+    const append = elect('n1', 3, '11', ['n3']);
+    append('n3', '113', 2, 2)();
+    append('n3', '113', 3, 3)();
+    heartbeat(3, 2);
+    assert.deepEqual(found(), [[], []]);
   });
 });

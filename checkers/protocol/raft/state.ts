@@ -6,7 +6,7 @@
 import { getOrCreate, pushTo } from '#packages/core/maps';
 import type { Applied } from '../applied.ts';
 import type { Elections, Sufficiency } from '../elections.ts';
-import { LeaderLog, type LogChange } from '../leader-log.ts';
+import { LeaderLog, type LogChange, type ShownEntry } from '../leader-log.ts';
 import type { Arrival } from '../rule.ts';
 import type { Entry, Step } from '../step.ts';
 import { Table } from '../table.ts';
@@ -80,7 +80,7 @@ export class RaftState {
   readonly elections: Elections;
   readonly uncertainty: Uncertainty;
   readonly witnesses = new Witnesses();
-  readonly previousTerms = new PreviousTerms();
+  readonly previousTerms: PreviousTerms;
   /** The highest commit index that was sent. */
   committed = 0;
   /** The entries up to this index precede the first leader, so any node may have them. */
@@ -103,12 +103,13 @@ export class RaftState {
   /** A snapshot cannot have an index before this message. */
   readonly #firstSent = new Map<number, number>();
   /** By index. They are what a snapshot contains. */
-  readonly #committedTerms = new Map<number, number | undefined>();
+  readonly #committedEntries = new Map<number, ShownEntry>();
 
   constructor(elections: Elections, uncertainty: Uncertainty, applied: Applied) {
     this.#applied = applied;
     this.elections = elections;
     this.uncertainty = uncertainty;
+    this.previousTerms = new PreviousTerms(uncertainty.trustsHeartbeats);
   }
 
   replica(node: string): Replica {
@@ -131,7 +132,8 @@ export class RaftState {
     if (entries.has(index, term)) return true;
     if (term === undefined ? wasAlone : term < this.#firstTerm || this.#mayHaveLed(node, term))
       return true;
-    if (term !== undefined && (this.#committedTerms.get(index) ?? term) !== term) return false;
+    if (term !== undefined && (this.#committedEntries.get(index)?.term ?? term) !== term)
+      return false;
     const snapshot = snapshots.firstReaching(index);
     if (snapshot) {
       const { lastIndex, lastTerm } = snapshot;
@@ -241,15 +243,15 @@ export class RaftState {
     const leadership = this.leadership(from, step.ballot) ?? this.#elect(step);
     const [{ log }, replica] = [leadership, this.replica(from)];
     if (leadership.first === step) this.previousTerms.elected(from, log);
-    const committedTerm = this.#committedTerms.get(prevIndex ?? 0);
-    const sender = { log, term: replica.term, committedTerm };
+    const committed = this.#committedEntries.get(prevIndex ?? 0);
+    const sender = { log, held: replica.entries, term: replica.term, commit, committed };
     const credible = this.previousTerms.credible(step, entries, sender);
     const change = log.show(step, this.witnesses.comparable(step, credible, log), commit);
     const isAlone = this.elections.count(leadership.voters) < 2;
     replica.wasAlone ||= isAlone;
     if (!this.hasShownLog) this.initial = Math.max(this.initial, prevIndex ?? 0, commit);
     this.hasContiguousAppend ||= !step.gap && (step.lastIndex ?? 0) > (prevIndex ?? Infinity);
-    for (const { index, term } of change.committed) this.#committedTerms.set(index, term);
+    for (const entry of change.committed) this.#committedEntries.set(entry.index, entry);
     this.hasShownLog ||= step.lastIndex !== undefined;
     for (const { index, term = 0 } of change.added) {
       replica.add(index, term);
