@@ -17,6 +17,7 @@ import { type FixedAddress, hostNamesOf } from '#packages/core/fixed-addresses';
 import type { Roles } from '#packages/core/roles';
 import type { ClockKind } from '../cluster/clock-support.ts';
 import type { Doubts } from '../cluster/doubts.ts';
+import type { Guardian } from '../cluster/guardian.ts';
 import { missingFileMark } from '../cluster/hosts/missing.ts';
 import { limits } from '../cluster/limits.ts';
 import type { LogSources } from '../cluster/log-capture.ts';
@@ -167,6 +168,7 @@ class Nodes implements UserProgram, OperatorHooks {
   readonly #workingDirs = new Map<string, string>();
   /** Each node's TMPDIR. */
   readonly #temporary = new Map<string, { readonly TMPDIR: string }>();
+  #guardian: Guardian | undefined;
   #initialMembers: readonly string[] = [];
   #members: readonly string[] = [];
   readonly #logFiles: LogFiles;
@@ -230,7 +232,12 @@ class Nodes implements UserProgram, OperatorHooks {
     return this.#lastErrors.get(node);
   }
 
-  async initialize(plans: readonly NodePlan[], members: readonly string[]): Promise<void> {
+  async initialize(
+    plans: readonly NodePlan[],
+    members: readonly string[],
+    guardian?: Guardian,
+  ): Promise<void> {
+    this.#guardian = guardian;
     for (const plan of plans) this.#plans.set(plan.node, plan);
     this.#initialMembers = members;
     this.#members = members;
@@ -556,7 +563,7 @@ class Nodes implements UserProgram, OperatorHooks {
         await chmod(plan.dataDir, 0o700);
       }
       if (isLocal && this.#options.system.engine === undefined) {
-        const path = await temporaryFolder(node, this.#owned);
+        const path = await temporaryFolder(node, this.#owned, this.#guardian);
         await this.#accounts.get(node)?.own(path, path);
         this.#temporary.set(node, { TMPDIR: path });
       }

@@ -17,6 +17,10 @@ export interface Guardian extends AsyncDisposable {
   guard(pid: number, mark?: string): Promise<void>;
   /** Stops guarding a process that has exited or has another owner. */
   release(pid: number): Promise<void>;
+  /** From then on the folder is removed with the harness, once the guarded processes are gone. */
+  guardFolder(path: string): Promise<void>;
+  /** Stops guarding a folder that was removed, because another program may reuse its name. */
+  releaseFolder(path: string): Promise<void>;
   readonly pid: number;
 }
 
@@ -78,6 +82,8 @@ export async function startGuardian(): Promise<Guardian> {
     pid,
     guard: (guarded, mark) => send(`+${JSON.stringify(rootAt(guarded, mark))}`),
     release: (released) => send(`-${released}`),
+    guardFolder: (path) => send(`+${JSON.stringify(path)}`),
+    releaseFolder: (path) => send(`-${JSON.stringify(path)}`),
     async [Symbol.asyncDispose]() {
       stdin.end();
       await child;

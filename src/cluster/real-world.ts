@@ -24,7 +24,7 @@ import { createNodes } from './cluster-nodes.ts';
 import type { DevicesOf } from './devices.ts';
 import type { Doubts } from './doubts.ts';
 import { type Folders, startFolders } from './folders.ts';
-import { startGuardian } from './guardian.ts';
+import { type Guardian, startGuardian } from './guardian.ts';
 import { limits } from './limits.ts';
 import { type NodeCommand, type OnNodeReady, thisMachine } from './machine.ts';
 import { addressIn } from './network/direct-connections.ts';
@@ -88,9 +88,13 @@ export interface Program<View extends NodeView> {
   readonly fixed?: readonly FixedAddress[];
   /**
    * Called once, before `prepare` and before fault-injecting file systems are mounted, so the data
-   * that it writes is durable.
+   * that it writes is durable. A simulated cluster has no `guardian`.
    */
-  initialize?(plans: readonly NodePlan[], members: readonly Node[]): Promise<void>;
+  initialize?(
+    plans: readonly NodePlan[],
+    members: readonly Node[],
+    guardian?: Guardian,
+  ): Promise<void>;
   /** If omitted, all members start at once. */
   startUp?(cluster: StartUp): Promise<void>;
   /** Replaces the default time for this node to become ready. */
@@ -489,7 +493,7 @@ export async function startCluster<View extends NodeView>(
   );
   const { plan } = network;
   for (const node of members) await mkdir(join(folder, 'nodes', node), { recursive: true });
-  await program.initialize?.([...plan.nodes.values()], members);
+  await program.initialize?.([...plan.nodes.values()], members, guardian);
   const folders = await foldersOf(options, plan);
   if (folders !== undefined) starting.use(folders);
   starting.use(await program.prepare?.([...plan.nodes.values()], members));

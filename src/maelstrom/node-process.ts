@@ -98,7 +98,7 @@ async function createProcesses(
   // Files in a shared TMPDIR could not be attributed to a node.
   const temporary = new Map<string, { readonly TMPDIR: string }>();
   for (const node of folders ? nodes : []) {
-    temporary.set(node, { TMPDIR: await temporaryFolder(node, owner) });
+    temporary.set(node, { TMPDIR: await temporaryFolder(node, owner, guardian) });
   }
   const byNode: ClusterPlan['nodes'] = new Map(plans.map((plan) => [plan.node, plan]));
   const created = createNodes({

@@ -1,10 +1,19 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempDisposableSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { mock } from 'node:test';
 import { realLauncher } from '#src/adapter/client-program/real-launcher';
+import { startGuardian } from '#src/cluster/guardian';
 import { ownedFolder } from '#src/cluster/owned-folder';
 import { temporaryFolder } from '#src/cluster/temporary-folder';
 
@@ -72,6 +81,19 @@ describe('a temporary folder of a process', () => {
 });
 
 describe('the temporary folder of a node', () => {
+  it('is not removed by the guardian once its name belongs to another program', async () => {
+    await using guardian = await startGuardian();
+    await using owner = new AsyncDisposableStack();
+    await using abandoned = new AsyncDisposableStack();
+    const reused = await temporaryFolder('n1', owner, guardian);
+    const guarded = await temporaryFolder('n2', abandoned, guardian);
+    await owner.disposeAsync();
+    mkdirSync(reused);
+    abandoned.defer(() => rmSync(reused, { recursive: true, force: true }));
+    await guardian[Symbol.asyncDispose]();
+    assert.deepEqual([reused, guarded].map(existsSync), [true, false]);
+  });
+
   it("leaves room for the socket of Python's multiprocessing on macOS", async () => {
     await using owner = new AsyncDisposableStack();
     const path = await temporaryFolder('n10', owner);

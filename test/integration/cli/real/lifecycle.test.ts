@@ -1,7 +1,7 @@
 /** However the harness terminates, it leaks no process and loses no recorded history. */
 
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -78,6 +78,23 @@ describe('the lifecycle of a run', () => {
     assert.match(results.reasons.join(' '), /the run was interrupted/);
     assert.ok(results.counts.ok > 100);
     assert.equal(results.checkers['linearizable']?.valid, true);
+  });
+
+  it("leaks no node's temporary folder when the harness is killed", async () => {
+    const [store, TMPDIR] = [newStore(), newStore()];
+    mkdirSync(join(TMPDIR, 'dissent-n9-other'));
+    const folders = () => globSync('dissent-n*', { cwd: TMPDIR });
+    const args = ['test', 'examples/systems/kv.yaml', '--nodes', '1', '--time', '300'];
+    const run = dissent([...args, '--out', store], { env: { TMPDIR } });
+    try {
+      await waitForOperations(store, 1);
+      assert.equal(folders().length, 2);
+    } finally {
+      run.kill('SIGKILL');
+      await run;
+    }
+    await until("the removal of the node's folder", async () => folders().length < 2);
+    assert.deepEqual(folders(), ['dissent-n9-other']);
   });
 
   it('stops all processes on Ctrl-C and writes partial results', async () => {
