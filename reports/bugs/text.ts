@@ -101,6 +101,8 @@ export function bugFacts(bug: Bug): string[] {
   if (symptoms.length > symptomsShown) others.push(`${symptoms.length - symptomsShown} more`);
   return [
     [seenSentence(bug), stateSentence(bug) ?? []].flat().join(' '),
+    bug.change === 'returned' &&
+      'It had ended, so this may be another bug with the same signature.',
     signature && `Signature: ${signature}`,
     others.length > 0 && `Other symptoms: ${others.join('; ')}`,
   ].flatMap((line) => (line ? printableLines(line) : []));

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { countsSentence, stateWord } from '#reports/bugs/text';
+import { bugFacts, countsSentence, stateWord } from '#reports/bugs/text';
 import { campaignSheet } from '#reports/campaign/sheet';
 import { huntSummary } from '#reports/hunt/console';
 import { storeSentence, storeWord } from '#reports/store/text';
@@ -179,6 +179,7 @@ describe('the record of a bug', () => {
     const back = await nights.add({ hunts: [hunt('cuts', [[vote]])] }, () => 'passed');
     assert.equal(countsIn(back), 'Bugs: 1 open (1 new), 1 fixed, 0 known.');
     assert.partialDeepStrictEqual(back.bugs[0], { id: first.bugs[0].id, change: 'returned' });
+    assert.match(bugFacts(back.bugs[0]).join(), /may be another bug with the same signature/);
     const lastSeenAt = again.stored.startedAt;
     assert.deepEqual(back.trend.returnedFailures, [{ failure: `raft: ${vote}`, lastSeenAt }]);
   });

@@ -142,7 +142,7 @@ function failedWith(failure: HuntFailure, what: string): Conclusion {
   };
 }
 
-/** Describes a search that did not bring back a repro's failure. It claims no chance of a miss. */
+/** Describes a search that did not find a repro's signature. It claims no chance of a miss. */
 function extentOf({ seed, seeds, runs, failure, openBugs }: FreshSearch): string {
   if (failure !== undefined) return `a fresh search found only another failure, ${failure.repro}`;
   if (runs === 0) return 'no time was left for a fresh search';
@@ -162,8 +162,13 @@ export function concludeWith(runs: ReproRuns, found: FreshSearch | undefined): C
   }
   if (failure === undefined || !runs.showsRecorded(verdictOfFound(failure)))
     return { ...own, detail: `${own.detail}; ${extentOf(found)}` };
-  const back = failedWith(failure, 'the variations passed, but the recorded failure is back');
-  return { ...back, detail: `${back.detail}; its new repro: ${failure.repro}` };
+  // Different bugs may share a signature, and a fresh test shares nothing else with the repro.
+  const alike = failedWith(
+    failure,
+    'the variations passed, but a failure with the recorded signature occurred',
+  );
+  const detail = `${alike.detail}; the fix is incomplete, or this is another bug; its new repro: ${failure.repro}`;
+  return { ...alike, detail };
 }
 
 /** Returns a row for each failure of a search that no repro has recorded. */

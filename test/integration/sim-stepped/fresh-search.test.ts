@@ -61,10 +61,11 @@ describe('the fresh search of a replay', () => {
     use('dropsEmpty');
     const text = await project.dissent(`replay ${repro}`, 1);
     const [, found] =
-      /^failed: the variations passed, but the recorded failure is back in seed \d+.*its new repro: (store\S+)/m.exec(
+      /^failed: the variations passed, but a failure with the recorded signature occurred in seed \d+.*its new repro: (store\S+)/m.exec(
         text,
       ) ?? [];
     assert.ok(found, text);
+    assert.match(text, /the fix is incomplete, or this is another bug/);
     assert.match(await project.dissent(`replay ${found}`, 1), /Same outcome, same events/);
     assert.deepEqual(globSync('repros/*.json', { cwd: project.cwd }), [repro]);
   });
@@ -127,7 +128,10 @@ describe('the fresh search of a replay', () => {
       const replayed = await replayRepro(loaded);
       assert.equal(replayed.kind, 'same-failure');
       assert.ok(existsSync(replayed.search.repro));
-      assert.match(describeReplay(replayed, loaded), /a fresh search found the recorded failure/);
+      assert.match(
+        describeReplay(replayed, loaded),
+        /a fresh search found a failure with the recorded signature.*or this is another bug/,
+      );
     } finally {
       process.chdir(before);
     }
