@@ -1,13 +1,21 @@
 /** `compare --nemesis standard` on simulated built-in algorithms. */
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { runScenarios } from '#src/batch/scorecard/run-scenarios';
 import { standardScenario } from '#src/batch/scorecard/scenarios';
 import { Subject } from '#src/batch/scorecard/subject';
+import { batchLinkOf } from '#test/reports/support/links';
 import { dissentInProcess } from '#test/support/command';
 
 describe('a scorecard', () => {
@@ -64,13 +72,15 @@ describe('a scorecard', () => {
     assert.equal((await compare('raft latest --scenario follower-isolated')).exitCode, 0);
   });
 
-  it('gives an unsafe cell its anomaly and a replay', async () => {
+  it('gives an unsafe cell its anomaly, a replay and a run that links back', async () => {
     const { card, outcomes, exitCode } = await compare(
       'raft:reads=local-leader,checkQuorum=false --scenario leader-isolated',
     );
     assert.deepEqual([exitCode, ...outcomes], [1, 'unsafe']);
     const { replay, explanation } = card.scorecard[0].failure;
     assert.match(explanation, /read/);
+    const home = realpathSync(join(cwd, 'store/latest'));
+    assert.equal(batchLinkOf(join(home, card.scorecard[0].folder))?.[1], join(home, 'report.html'));
     assert.equal((await dissent(replay.replace('npx dissent ', ''))).exitCode, 1);
   });
 
