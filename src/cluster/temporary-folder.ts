@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Guardian } from './guardian.ts';
 
+export type FolderGuardian = Pick<Guardian, 'guardFolder' | 'releaseFolder'>;
+
 /**
  * Removed with `owner`, or by `guardian` if the harness dies. It is not in the run folder, whose
  * path can be too long for the Unix sockets that servers put there. So can the name of an
@@ -13,7 +15,7 @@ import type { Guardian } from './guardian.ts';
 export async function temporaryFolder(
   node: string,
   owner: AsyncDisposableStack,
-  guardian?: Guardian,
+  guardian: FolderGuardian | undefined,
 ): Promise<string> {
   const path = await mkdtemp(join(tmpdir(), `dissent-${node}-`));
   owner.defer(async () => {

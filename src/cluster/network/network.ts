@@ -52,7 +52,7 @@ export interface NetworkRequest extends NetworkOptions {
   readonly mayBypassProxies: boolean;
   readonly doubts?: Doubts | undefined;
   readonly here: Machine;
-  readonly guardian: Pick<Guardian, 'guard'>;
+  readonly guardian: Pick<Guardian, 'guard' | 'guardFolder' | 'releaseFolder'>;
   /** The run folder. */
   readonly folder: string;
   readonly seed: number;

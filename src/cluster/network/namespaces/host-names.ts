@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type FixedAddress, hostNamesOf } from '#packages/core/fixed-addresses';
-import { temporaryFolder } from '../../temporary-folder.ts';
+import { type FolderGuardian, temporaryFolder } from '../../temporary-folder.ts';
 import type { PlacedNode } from './power.ts';
 import { pathOf } from './spaces.ts';
 
@@ -27,8 +27,9 @@ export async function prepareHostNames(
   nodes: readonly PlacedNode[],
   fixed: readonly FixedAddress[],
   owner: AsyncDisposableStack,
+  guardian: FolderGuardian,
 ): Promise<(node: string) => readonly string[]> {
-  const folder = await temporaryFolder('hosts', owner);
+  const folder = await temporaryFolder('hosts', owner, guardian);
   const write = (name: string, lines: readonly string[]) =>
     writeFile(join(folder, name), `${lines.join('\n')}\n`);
   const namesOf = (node: string) => [

@@ -85,12 +85,13 @@ const machineIn = (
 });
 
 async function machinesOf(
-  { here, fixed = [], onHarnessFailure: onFailure }: NetworkRequest,
+  { here, guardian, fixed = [], onHarnessFailure: onFailure }: NetworkRequest,
   placed: readonly PlacedNode[],
   { subnet, gateway, power }: { subnet: Subnet; gateway: Gateway; power: NamespacePower },
   owner: AsyncDisposableStack,
 ): Promise<ReadonlyMap<Node, Machine>> {
-  const prefixOf = fixed.length > 0 ? await prepareHostNames(placed, fixed, owner) : undefined;
+  const prefixOf =
+    fixed.length > 0 ? await prepareHostNames(placed, fixed, owner, guardian) : undefined;
   const machines = new Map<Node, Machine>();
   for (const one of placed) {
     const routes = fixed.length > 0 ? new FixedRoutes(one, fixed) : undefined;
