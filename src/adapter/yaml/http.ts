@@ -1,5 +1,6 @@
 /**
- * The HTTP requests of a YAML client, and how they are sent in simulation and outside the workload.
+ * The HTTP requests of a YAML client. A real cluster gets them through `fetch`, except for those of
+ * its workload.
  */
 
 import type { IncomingMessage } from 'node:http';
@@ -42,7 +43,7 @@ const redirectsMax = 20;
 type Send = (url: string, request: HttpRequest, hops?: number) => Promise<Response>;
 
 /** The response itself, unless it is a redirect. */
-export function followed(
+function followed(
   response: Response,
   send: Send,
   url: string,
@@ -108,4 +109,51 @@ export function fetchClient(): HttpClient {
     if (pending > 0) closing.abort(closed);
   };
   return { send, close };
+}
+
+/** Returns the headers of a request, with those that `fetch` would add and that servers rely on. */
+export function headersWithDefaults({ headers: own, body }: HttpRequest): Record<string, string> {
+  const headers: Record<string, string> = { accept: '*/*', 'user-agent': 'node' };
+  if (body !== undefined) headers['content-type'] = 'text/plain;charset=UTF-8';
+  for (const [name, value] of Object.entries(own)) headers[name] = value.trim();
+  return headers;
+}
+
+/** The host and path of a URL that needs no escaping and has no dot segments. */
+const plainUrl = /^http:\/\/([\d.]+:\d+)(\/[\w/-]*)$/;
+
+/** The same parts of any URL. */
+function normalized(url: string): readonly string[] {
+  const { href, host, pathname, search } = new URL(url);
+  return [href, host, pathname + search];
+}
+
+/** Sends single requests over plain HTTP/1.1, at a lower cost than `fetch`. */
+interface Transport {
+  /** Returns undefined for a request that it leaves to `fetch`. */
+  send(host: string, path: string, request: HttpRequest): Promise<Response> | undefined;
+  close(): void;
+}
+
+/** Returns a client that follows redirects itself. It leaves compression and TLS to `fetch`. */
+export function directClient(transport: Transport): HttpClient {
+  let fallback: HttpClient | undefined;
+  let isClosed = false;
+  const send: Send = async (url, given, hops = 0) => {
+    if (isClosed) throw new Error('the connection was closed');
+    const [, host = '', path = ''] = plainUrl.exec(url) ?? normalized(url);
+    const isDirect = url.startsWith('http:') && !('accept-encoding' in given.headers);
+    const response = isDirect ? transport.send(host, path, given) : undefined;
+    if (response !== undefined) return followed(await response, send, url, given, hops);
+    fallback ??= fetchClient();
+    return fallback.send(url, given);
+  };
+  return {
+    send,
+    close() {
+      isClosed = true;
+      transport.close();
+      fallback?.close();
+    },
+  };
 }

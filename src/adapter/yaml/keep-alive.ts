@@ -6,7 +6,8 @@
  */
 
 import type * as Undici from 'undici';
-import { fetchClient, followed, type HttpClient, type HttpRequest } from './http.ts';
+import { getOrCreate } from '#packages/core/maps';
+import { directClient, type HttpClient, type HttpRequest, headersWithDefaults } from './http.ts';
 import { FinalResponseSocket } from './interim-responses.ts';
 import type { Response } from './responses.ts';
 
@@ -85,9 +86,7 @@ class Receiver implements Undici.Dispatcher.DispatchHandler {
 
 function exchange(connection: Connection, path: string, given: HttpRequest): Promise<Response> {
   const { method, body = null } = given;
-  const headers: Record<string, string> = { accept: '*/*', 'user-agent': 'node' };
-  if (body !== null) headers['content-type'] = 'text/plain;charset=UTF-8';
-  for (const [name, value] of Object.entries(given.headers)) headers[name] = value.trim();
+  const headers = headersWithDefaults(given);
   // By default, undici reconnects after a GET or DELETE with a body.
   const reset = headers['connection']?.toLowerCase() === 'close';
   const receiver = new Receiver(connection);
@@ -95,36 +94,14 @@ function exchange(connection: Connection, path: string, given: HttpRequest): Pro
   return receiver.result.promise;
 }
 
-/** The host and path of a URL that needs no escaping and has no dot segments. */
-const plainUrl = /^http:\/\/([\d.]+:\d+)(\/[\w/-]*)$/;
-
-/** The same parts of any URL. */
-function normalized(url: string): readonly string[] {
-  const { href, host, pathname, search } = new URL(url);
-  return [href, host, pathname + search];
-}
-
-/** Keeps its own connections alive. It leaves compression and TLS to `fetch`. */
+/** Keeps its own connections alive. */
 export function keepAliveClient(): HttpClient {
   const byHost = new Map<string, Connection>();
-  const fallback = fetchClient();
-  let isClosed = false;
-  const send = async (url: string, given: HttpRequest, hops = 0): Promise<Response> => {
-    if (isClosed) throw new Error('the connection was closed');
-    if (!url.startsWith('http:') || 'accept-encoding' in given.headers)
-      return fallback.send(url, given);
-    const [, host = '', path = ''] = plainUrl.exec(url) ?? normalized(url);
-    const connection = byHost.get(host) ?? new Connection(host);
-    byHost.set(host, connection);
-    const response = await exchange(connection, path, given);
-    return followed(response, send, url, given, hops);
-  };
-  return {
-    send,
+  const connectionTo = (host: string) => getOrCreate(byHost, host, () => new Connection(host));
+  return directClient({
+    send: (host, path, request) => exchange(connectionTo(host), path, request),
     close() {
-      isClosed = true;
       for (const { client } of byHost.values()) void client.destroy();
-      fallback.close();
     },
-  };
+  });
 }

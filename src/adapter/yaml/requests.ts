@@ -12,6 +12,7 @@ import { fetchClient, type HttpClient } from './http.ts';
 import type { Methods } from './proto.ts';
 import { conditionsOf, parseJson, type Response } from './responses.ts';
 import { type DescribedClient, methods, type Request, type Rules, type Texts } from './schema.ts';
+import { simulatedClient } from './simulated-http.ts';
 
 export interface Channel {
   send(request: Request & Rules, values: Values): Promise<Response>;
@@ -19,11 +20,11 @@ export interface Channel {
   close(): void;
 }
 
-/**
- * Opens a channel in the protocol of this request. `isForLoad`: it will carry a real cluster's
- * workload.
- */
-export type Dial = (address: Address, request: Request, isForLoad?: boolean) => Promise<Channel>;
+/** What a channel carries: any request in simulation, or else a workload or a single request. */
+type ChannelUse = 'simulated' | 'workload' | 'single';
+
+/** Opens a channel in the protocol of this request. */
+export type Dial = (address: Address, request: Request, use: ChannelUse) => Promise<Channel>;
 
 type Common = Pick<DescribedClient, 'headers' | 'refused'>;
 
@@ -120,10 +121,11 @@ let keepAlive: Promise<typeof import('./keep-alive.ts')> | undefined;
 /** `grpc`: the methods of the adapter's `proto`. */
 export const dialOf =
   (common: Common, grpc: Methods | undefined): Dial =>
-  async (address, { send, rpc }, isForLoad) => {
+  async (address, { send, rpc }, use) => {
     if (send !== undefined) return respChannel(address);
     if (rpc && grpc) return grpcChannel(address, common, grpc);
-    if (!isForLoad) return httpChannel(address, common, fetchClient());
+    if (use === 'simulated') return httpChannel(address, common, simulatedClient());
+    if (use === 'single') return httpChannel(address, common, fetchClient());
     keepAlive ??= import('./keep-alive.ts');
     return httpChannel(address, common, (await keepAlive).keepAliveClient());
   };

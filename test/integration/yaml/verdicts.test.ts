@@ -141,6 +141,22 @@ describe('a run of a YAML adapter', () => {
     assert.match(stderr, /the cluster forms.*\nnext: add `network: namespaces`/);
   });
 
+  it('sends a refused request only once, and the same headers in both worlds', async () => {
+    const headers = { 'x-number': '{requestNumber}' };
+    const { read, write } = client;
+    const numbered = { read: { ...read, headers }, write: { ...write, headers }, refused: 421 };
+    const shapes = [];
+    for (const world of ['sim', 'real']) {
+      const ran = await run(world, 'store.mjs misdirects', { client: numbered });
+      const log = readFileSync(join(ran.folder, 'nodes/n1/log'), 'utf8');
+      const requests = [...log.matchAll(/request (\d+) (.*)/g)];
+      assert.ok(requests.length > 5, log);
+      assert.equal(new Set(requests.map(([, number]) => number)).size, requests.length);
+      shapes.push(new Set(requests.map(([, , shape]) => shape)));
+    }
+    assert.deepEqual(shapes[0], shapes[1]);
+  });
+
   it("counts the times of `adapter`'s evidence from the cluster's start", async () => {
     const events = { leader: 'leader in term (?<term>\\d+)' };
     const file = saved('store.mjs claims', { events });

@@ -88,13 +88,14 @@ describe('the responses to a YAML client', () => {
     const sent = [];
     const address = await http((_, body) => sent.push(JSON.parse(body)) && [200]);
     const system = adapter({ write: { body: ['{clientId}', '{requestNumber|number}'] } });
-    const connect = () => system.connect(address, atOf('n1', { isSimulated: true }));
+    const connect = () => system.connect(address, atOf('n1'));
     const [a, b] = [await connect(), await connect()];
     for (const client of [a, b, a]) await client.write('k', 0);
+    const [[first]] = sent;
     assert.deepEqual(sent, [
-      ['1', 1],
-      ['2', 2],
-      ['1', 3],
+      [first, 1],
+      [String(Number(first) + 1), 2],
+      [first, 3],
     ]);
   });
 

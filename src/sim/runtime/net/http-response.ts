@@ -55,7 +55,6 @@ export class HttpResponse {
   statusText = '';
   /** Names and values, alternating. */
   rawHeaders: readonly string[] = [];
-  contentEncoding: string | undefined;
   /** The unread chunks of the body. */
   readonly chunks: Buffer[] = [];
   /** Whether the connection may carry another request afterwards. */
@@ -63,6 +62,7 @@ export class HttpResponse {
   /** The server's `Keep-Alive` timeout. */
   idleMs: number | undefined;
   readonly #isHeadOnly: boolean;
+  #fields: Head['fields'] | undefined;
   #expected: Part = 'head';
   #unparsed = nothing;
   /** Of the body or the chunk. Infinite if the body ends with the connection. */
@@ -74,6 +74,11 @@ export class HttpResponse {
 
   get isComplete(): boolean {
     return this.#expected === 'nothing';
+  }
+
+  /** Returns the last value of a header. */
+  header(name: string): string | undefined {
+    return this.#fields?.get(name.toLowerCase());
   }
 
   /** Throws for bytes that are not HTTP. */
@@ -131,7 +136,7 @@ export class HttpResponse {
     this.#frame(head.status, head.fields);
     this.keepsAlive = !head.closes && Number.isFinite(this.#leftBytes);
     this.idleMs = head.idleMs;
-    this.contentEncoding = head.fields.get('content-encoding');
+    this.#fields = head.fields;
     this.rawHeaders = head.rawHeaders;
     this.statusText = head.statusText;
     this.status = head.status;

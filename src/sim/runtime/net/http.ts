@@ -59,7 +59,8 @@ function forward(exchange: Exchange, handler: DispatchHandler): void {
   const fail = (error: unknown): void => handler.onResponseError(controller, error as Error);
   let hasHead = false;
   exchange.onChange = () => {
-    const { status, statusText, rawHeaders, contentEncoding = '', chunks } = response;
+    const { status, statusText, rawHeaders, chunks } = response;
+    const contentEncoding = response.header('content-encoding') ?? '';
     const decode = Object.hasOwn(decoders, contentEncoding) ? decoders[contentEncoding] : undefined;
     if (status !== 0 && !hasHead) {
       hasHead = true;

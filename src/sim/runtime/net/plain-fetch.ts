@@ -208,9 +208,11 @@ class PlainResponse {
 
 export const installPlainFetch = (): void => PlainResponse.install();
 
-const isPlainResponse = ({ status, contentEncoding }: HttpResponse): boolean =>
-  (status <= 204 || (status >= 400 && status <= 599 && status !== 407)) &&
-  contentEncoding === undefined;
+function isPlainResponse(response: HttpResponse): boolean {
+  const { status } = response;
+  const isOrdinary = status <= 204 || (status >= 400 && status <= 599 && status !== 407);
+  return isOrdinary && response.header('content-encoding') === undefined;
+}
 
 /** `handOver` continues with Node's `fetch` from a response that is not plain. */
 export function plainFetch(
