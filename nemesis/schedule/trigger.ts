@@ -11,7 +11,7 @@ import type { Clock } from './clock.ts';
 /** The target that means the node where the event occurred. */
 export const triggerTarget = 'trigger';
 
-const sources = ['event', 'disk', 'log', 'assertion', 'before'] as const;
+const sources = ['event', 'disk', 'log', 'assertion', 'before', 'message'] as const;
 export type TriggerSource = (typeof sources)[number];
 
 function checkPattern(pattern: string, context: z.RefinementCtx): void {
@@ -36,6 +36,10 @@ export const triggerSchema = z
       .optional()
       .describe('a regular expression that a log line matches'),
     assertion: z.string().min(1).optional().describe('the message of an assertion'),
+    message: z
+      .literal('new')
+      .optional()
+      .describe('a message between nodes that is the first of its shape in the test'),
     before: z
       .string()
       .regex(new RegExp(`^${callPattern}$`, 's'), callExample)

@@ -93,7 +93,7 @@ function simulationOf(
       runs: 'in-worker',
       models: modelledOptions.adapters,
       hasSockets: true,
-      triggers: ['log', 'disk', 'assertion'],
+      triggers: ['log', 'disk', 'assertion', 'message'],
       async messageFormat() {
         const { messageFormatOf } = await import('./message-format.ts');
         return messageFormatOf(system, 'file' in source ? source.file : source.shippedFile);

@@ -45,6 +45,7 @@ import { type BranchPoint, watchesDisks, watchesNodes } from './branching/prefix
 import { DiskCalls } from './disk-calls.ts';
 import { type ProgramJob, type ProgramRun, startCrashRemark } from './jobs.ts';
 import { withLeaderPolls } from './leader-polls.ts';
+import { newMessageTest } from './new-messages.ts';
 import { largestShares } from './shares.ts';
 import { type SlowTest, slowTestMs } from './slow-tests.ts';
 import { startProgress } from './start-progress.ts';
@@ -96,6 +97,7 @@ export class ProgramTest {
   /** By node: the ballot of its latest candidacy. */
   readonly #ballots = new Map<string, string | undefined>();
   readonly #activity = new SuspicionObserver();
+  readonly #isNewMessage = newMessageTest();
   #history: History | undefined;
   /** Where the run was cut off. What the harness then saw of frozen nodes is no evidence. */
   #cut: { readonly records: number; readonly atNs: number } | undefined;
@@ -129,8 +131,9 @@ export class ProgramTest {
     this.#offer = offerIn({ ...job.spec, world: 'sim' });
     this.lines = job.coversLines ? new LineCoverage(simulation) : undefined;
     this.points = job.findsPoints ? new PointObserver(job.spec) : undefined;
-    if (job.findsPoints) simulation.network.onSend = (node) => this.#note(node, 'send');
-    if (watchesNodes(job)) simulation.onNodeEvent = (event) => this.#onNodeEvent(event);
+    if (!watchesNodes(job)) return;
+    simulation.network.onSend = (node, bytes) => this.#onSend(node, bytes);
+    simulation.onNodeEvent = (event) => this.#onNodeEvent(event);
   }
 
   /** On the clock of the history. */
@@ -376,6 +379,12 @@ export class ProgramTest {
   #note(node: string, activity: Activity): void {
     if (this.points && this.#control.phase === 'recording')
       this.#activity.add(node, activity, this.#simulation.timeline.nowNs() - this.originNs);
+  }
+
+  #onSend(node: string, bytes: Uint8Array | undefined): void {
+    this.#note(node, 'send');
+    if (bytes !== undefined && this.#isNewMessage(bytes))
+      this.#onNodeEvent({ node, source: 'message', text: 'new' });
   }
 
   #onActivity(node: string, what: string): void {

@@ -34,6 +34,8 @@ function whyUnobservable(
     return `"before" is for the files of external programs, and ${system.name} is built in`;
   }
   const simulator = worldKindOf(spec).simulatorOf(system);
+  if (source === 'message' && !simulator?.triggers.includes(source))
+    return '"message" is for simulated programs with their own sockets';
   const hasEvents = eventNamesOf(spec).length > 0;
   if (simulator && source === 'event' && hasEvents) return undefined;
   if (simulator) return whyUnobservableInSimulation(source, system.name, simulator.triggers);

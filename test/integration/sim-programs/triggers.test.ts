@@ -1,12 +1,17 @@
 /** Triggers and assertions of a simulated program. */
 
 import assert from 'node:assert/strict';
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { simulate } from '#src/run/execute/simulate';
 import { runProgram } from '#src/run/programs/run-program';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { useWarmWorker } from '#test/support/warm-worker';
+import { bugNamed } from '../../../bench/catalogue/all.ts';
+import { writeProject } from '../../../bench/parity/ways.ts';
 import { probeTest } from './support.ts';
 
 async function triggered(on: object, kind = 'kill', mode = 'asserting') {
@@ -58,6 +63,41 @@ describe('triggers in simulated programs', () => {
     const written = events.find(({ timeNs, change }) => timeNs >= 0 && change?.kind === 'write');
     assert.equal(lost.timeNs, written.timeNs);
     assert.match(faults[0].leader, /^n\d$/);
+  });
+
+  it('a new shape of message starts a fault on its sender, and a familiar one does not', async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'dissent-triggers-'));
+    const { adapter } = writeProject(bugNamed('deposed-reads'), 'server', folder.path);
+    const system = await loadSystemFile(adapter);
+    // A follower that has missed entries rejects an append, which no node has done before.
+    const lag = {
+      at: 0,
+      for: 800,
+      target: 'follower',
+      fault: { kind: 'partition', style: 'drop', shape: 'isolate' },
+    };
+    const onNew = {
+      at: 800,
+      on: { message: 'new' },
+      for: 100,
+      target: 'trigger',
+      fault: { kind: 'kill' },
+    };
+    const schedule = [lag, onNew, { ...onNew, on: { message: 'new', count: 20 } }];
+    const spec = buildSpec({ system, nodes: 3, rate: 50, time: 3, world: 'sim', schedule }, 1);
+    const { events, faults, counters } = await runProgram({
+      spec,
+      stopsAtCrash: true,
+      logsEvents: true,
+    });
+    const killed = events.find(({ text }) => text.startsWith('killed'));
+    const sent = events.findLast(
+      ({ kind, timeNs }) => kind === 'message' && timeNs <= killed.timeNs,
+    );
+    assert.deepEqual([sent.node, sent.timeNs], [killed.node, killed.timeNs]);
+    assert.match(sent.text, /"success":false/);
+    assert.ok(counters.messages > 200);
+    assert.match(faults[2].outcome.reason, /message "new" #20 occurred \d times? /);
   });
 
   it('a run does not wait for a trigger that never fires', async () => {

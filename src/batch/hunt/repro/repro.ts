@@ -5,6 +5,8 @@
 
 import { statSync } from 'node:fs';
 import { z } from 'zod';
+import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import { triggerTarget } from '#nemesis/schedule/trigger';
 import { BadInput } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { formatFields } from '#packages/core/format-fields';
@@ -237,6 +239,13 @@ export function readSimulatedRepro(path: string): Repro {
   );
 }
 
+/** A real cluster does not show its messages, so a fault that waits for one starts at its `at`. */
+function withoutMessageTrigger(entry: ScheduleEntry): ScheduleEntry {
+  const { on, ...timed } = entry;
+  if (on?.message === undefined) return entry;
+  return entry.target === triggerTarget ? { ...timed, target: 'one' } : timed;
+}
+
 /**
  * Returns the repro's test for a real cluster: without simulator options, and with its release
  * pinned. An episode is reduced to its faults and operations.
@@ -250,5 +259,6 @@ export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): Repro['spec'] 
     JSON.stringify(entry)
       .match(/\bn\d+\b/g)
       ?.some((node) => spares.includes(node)) === true;
-  return { ...spec, schedule: spec.schedule.filter((entry) => !namesSpare(entry)), world: 'real' };
+  const schedule = spec.schedule.filter((entry) => !namesSpare(entry)).map(withoutMessageTrigger);
+  return { ...spec, schedule, world: 'real' };
 }

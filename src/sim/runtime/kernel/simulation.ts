@@ -34,9 +34,10 @@ export interface SimulationOptions {
 /** Something that a node did, on which a fault can be triggered. */
 export interface NodeEvent {
   readonly node: string;
-  readonly source: 'log' | 'disk' | 'assertion' | 'event';
+  readonly source: 'log' | 'disk' | 'assertion' | 'event' | 'message';
   /**
-   * The line, the name of the disk operation or protocol event, or the message of the assertion.
+   * The line, the name of the disk operation or protocol event, the message of the assertion, or
+   * `new` for a message.
    */
   readonly text: string;
 }

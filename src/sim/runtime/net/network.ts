@@ -60,8 +60,8 @@ export class TcpNetwork implements FaultyLinks {
   onWrite: WriteListener | undefined;
   /** Sees each direction of a connection end. `dialler` is the end that connected. */
   onShutdown: ((dialler: object, isResponse: boolean) => void) | undefined;
-  /** Called when a node writes to a node. */
-  onSend: ((node: string) => void) | undefined;
+  /** Called when a node writes to a node. A stepped node's message has no `bytes`. */
+  onSend: ((node: string, bytes?: Uint8Array) => void) | undefined;
   readonly #simulation: Simulation;
   readonly #key: number;
   readonly #hosts = new Map<string, Machine>();
@@ -221,7 +221,7 @@ export class TcpNetwork implements FaultyLinks {
     let captured: WriteReference | undefined;
     let onArrival: (() => void) | undefined;
     if (this.#hosts.has(from) && this.#hosts.has(to)) {
-      this.onSend?.(from);
+      this.onSend?.(from, bytes);
       this.traffic.messages += 1;
       this.traffic.bytes += bytes.length;
       const isResponse = sender?.wasAccepted;
