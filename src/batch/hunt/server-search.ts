@@ -1,5 +1,5 @@
 /**
- * The search that follows an election or operation test of a server. It runs short episodes, whose
+ * The search that precedes an election or operation test of a server. It runs short episodes, whose
  * final phase checks only progress, and which record nothing for the hunt's coverage. As in the
  * explorer, an episode gives no verdict: a suspect one runs again as a test.
  */
@@ -64,27 +64,31 @@ export async function searchEpisodes(
 }
 
 /**
- * Runs the suspects as tests, and returns the result that counts for their seed: the first that
- * fails, or else `own`. With `takesLead`, one that has a lead also replaces that. Rejects with
- * Undecided if an episode that has violated safety now passes.
+ * Runs the suspects as tests, and returns the first that fails. Otherwise it runs the seed's `own`
+ * test, and returns the result that counts for the seed. Rejects with Undecided if an episode that
+ * has violated safety now passes.
  */
 export async function confirmed(
-  own: Attempt,
+  own: () => Promise<Attempt>,
   suspects: readonly TestSpec[],
-  takesLead: boolean,
   attempt: (spec: TestSpec) => Promise<Attempt>,
 ): Promise<Attempt> {
-  let result = own;
+  let inferred: Attempt['inferred'];
+  let doubtful: { readonly test: Attempt; readonly mustFail: boolean } | undefined;
   for (const spec of suspects) {
     const test = await attempt(spec);
-    const inferred = test.inferred ?? result.inferred;
+    inferred = test.inferred ?? inferred;
     if (newSymptoms(test.verdict).length > 0) return { ...test, inferred };
     // This is the very test that has failed, unless its messages are now read in another way.
     const mustFail = spec.sim?.minimalFinalPhase === true && test.inferred === undefined;
     if (mustFail && test.verdict.kind !== 'undecided')
       throw notDeterministic(spec, 'One failed, and the other did not.');
-    const counts = mustFail || (takesLead && leadsIn(test.verdict).length > 0);
-    result = { ...(counts ? test : result), inferred };
+    if (mustFail || leadsIn(test.verdict).length > 0) doubtful = { test, mustFail };
   }
-  return result;
+  const result = await own();
+  // A lead must not replace a known failure, or the reason why the test is inconclusive.
+  const isReplaced = doubtful?.mustFail
+    ? newSymptoms(result.verdict).length === 0
+    : ['passed', 'idle'].includes(result.verdict.kind);
+  return { ...((isReplaced && doubtful?.test) || result), inferred: result.inferred ?? inferred };
 }

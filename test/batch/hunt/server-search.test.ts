@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { validateSchedule } from '#nemesis/schedule/validate';
 import { SeedFailure } from '#packages/core/errors';
 import { planOf } from '#src/batch/hunt/generate/plan';
 import { episodesOf } from '#src/batch/hunt/generate/server-episodes';
+import { realTestOf } from '#src/batch/hunt/repro/repro';
 import { confirmed, searchEpisodes } from '#src/batch/hunt/server-search';
+import { nodesOf } from '#src/run/spec/build-spec';
+import { refuseUnobservable } from '#src/run/triggers/observable';
 import { addSystem } from '#src/systems/index';
 
 const system = 'searched-server';
@@ -18,11 +22,11 @@ describe("a server's search", () => {
   });
 
   describe('has episodes', () => {
-    it('only after election tests, each with a seed of its own', () => {
+    it('only for election tests, each with a seed of its own', () => {
       const all = seeds.map((seed) => episodesOf(subject, seed));
       assert.deepEqual(
         all.map(({ length }) => length),
-        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 4 : 0)),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 8 : 0)),
       );
       const episodes = all.flat();
       assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
@@ -35,6 +39,34 @@ describe("a server's search", () => {
         schedule.filter(({ sequence }) => sequence === 'reactions'),
       );
       assert.ok(reactions.some(({ on, fault }) => on?.disk && fault.kind === 'power-loss'));
+      assert.ok(reactions.some(({ on }) => on?.message));
+    });
+
+    it('of which most are small, and about half have only reactions', () => {
+      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed));
+      const share = (holds) => episodes.filter(holds).length / episodes.length;
+      assert.ok(share(({ nodes }) => nodes === 3) > 0.5);
+      const reactive = share(({ schedule }) =>
+        schedule.every(({ sequence = 'reactions' }) => sequence === 'reactions'),
+      );
+      assert.ok(reactive > 0.35 && reactive < 0.65, String(reactive));
+    });
+
+    it('whose repros a real cluster can run', () => {
+      const onMessages = seeds
+        .flatMap((seed) => episodesOf(subject, seed))
+        .map((spec) => ({ ...spec, schedule: spec.schedule.filter(({ on }) => on?.message) }))
+        .filter(({ schedule }) => schedule.length > 0);
+      assert.throws(
+        () => refuseUnobservable({ ...onMessages[0], world: 'real' }),
+        /"message" is for simulated programs/,
+      );
+      for (const spec of onMessages) {
+        const real = realTestOf({ spec });
+        assert.equal(real.schedule.length, spec.schedule.length);
+        refuseUnobservable(real);
+        validateSchedule(real.schedule, { nodes: nodesOf(real) });
+      }
     });
 
     it("that keep the user's size, duration and faults", () => {
@@ -97,29 +129,32 @@ describe("a server's search", () => {
   }
 
   /** Confirms a suspect with the whole final phase, and then with the minimal one. */
-  function confirm(results: string, takesLead = true) {
+  function confirm(results: string, own = 'passes') {
     const names = results.split(' ');
     const suspects = names.map((_, seed) => ({
       system,
       seed,
       sim: { minimalFinalPhase: seed > 0 },
     }));
-    return confirmed({ seed: 'own' }, suspects, takesLead, async ({ seed }) => ({
+    const runOwn = async () => ({ seed: 'own', verdict: verdicts[own] ?? assert.fail('it ran') });
+    return confirmed(runOwn, suspects, async ({ seed }) => ({
       seed,
       verdict: verdicts[names[seed]],
     }));
   }
 
-  for (const [results, takesLead, seed] of [
-    ['fails fails', true, 0],
-    ['passes fails', true, 1],
-    ['passes', true, 'own'],
-    ['lead', true, 0],
-    ['lead', false, 'own'],
-    ['passes lead', false, 1],
+  for (const [results, own, seed] of [
+    ['fails fails', 'never runs', 0],
+    ['passes fails', 'never runs', 1],
+    ['passes', 'passes', 'own'],
+    ['lead', 'passes', 0],
+    ['lead', 'known', 'own'],
+    ['lead', 'fails', 'own'],
+    ['passes lead', 'known', 1],
+    ['passes lead', 'fails', 'own'],
   ]) {
-    it(`keeps result ${seed} after the tests: ${results}${takesLead ? '' : ', without leads'}`, async () => {
-      assert.equal((await confirm(results, takesLead)).seed, seed);
+    it(`keeps result ${seed} after the suspects: ${results}; own test: ${own}`, async () => {
+      assert.equal((await confirm(results, own)).seed, seed);
     });
   }
 

@@ -23,13 +23,13 @@ describe("the search of a server's seed", () => {
     mkdirSync(folder);
     const { adapter } = writeProject(bugNamed('deposed-reads'), 'server', folder);
     const system = await loadSystemFile(adapter);
-    // Seed 24 is an election test that passes.
-    const limits = { seed: 24, runs: 1, workers: 1, shrinkBudgetMs: 0 };
+    // Seed 28 has an episode that fails, and a test that passes.
+    const limits = { seed: 28, runs: 1, workers: 1, shrinkBudgetMs: 0 };
     const { failures, explored } = await hunt({ system, ...limits, out });
     const { spec, origin, failure } = JSON.parse(readFileSync(failures[0].repro, 'utf8'));
     assert.equal(failure.signature, 'checker linearizable: stale-read');
-    assert.equal(origin.seed, 24);
-    assert.notEqual(spec.seed, 24);
+    assert.equal(origin.seed, 28);
+    assert.notEqual(spec.seed, 28);
     assert.equal(spec.sim.minimalFinalPhase, undefined);
     assert.equal(explored.suspects, 0);
   });

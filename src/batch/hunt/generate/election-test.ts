@@ -8,7 +8,7 @@
  * may use; its `t` is the election timeout in ms.
  */
 
-import type { ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -58,7 +58,12 @@ const minOperations = 30;
  * database with maintenance operations, to leave the hunt time for testing its storage. Each
  * `episode` of a search is shorter still, because only its last faults can leave a node stuck.
  */
-const durations = { usual: [16, 40, 52], short: [14, 28, 36], episode: [6, 10, 16] };
+const durations = {
+  usual: [16, 40, 52],
+  short: [14, 28, 36],
+  episode: [6, 10, 16],
+  reactions: [5, 8],
+};
 /** The range of the pause between two sequences. */
 const pauses = { min: 0.25, max: 1.5 };
 /**
@@ -124,22 +129,22 @@ const chooseSoleSequence = (random: Random, space: FaultSpace, hasOperations: bo
     [['random-operations', [8, 16]], hasOperations && fits('random-operations', space) ? 3 : 0],
   ]);
 
-function scheduleOf(
-  random: Random,
-  given: FaultSpace,
-  fixedMs: number | undefined,
-  hasOperations: boolean,
-  isEpisode = false,
-) {
-  const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
-  // Half of the operation tests have no crashes, because a restart would clear what an interrupted
-  // operation has left in memory.
-  const hasCrashes = !hasOperations || random.below(2) === 0;
-  const faults = given.faults.filter(
-    ({ kind }) => hasCrashes || !crashKinds.some((crash) => crash.kind === kind),
-  );
-  const space = { ...given, hopMs, faults };
-  const isShort = allows(given, 'maintenance') || hasOperations;
+/** The faults of a test, and when its workload ends. */
+interface Faults {
+  readonly entries: Schedule;
+  readonly endMs: number;
+}
+
+/** What a test's situation and the user decide about its faults. */
+interface Layout {
+  readonly fixedMs: number | undefined;
+  readonly hasOperations: boolean;
+  readonly isEpisode: boolean;
+  readonly isShort: boolean;
+}
+
+function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults {
+  const { fixedMs, hasOperations, isEpisode, isShort } = layout;
   const [soleSequence, soleDurations] = chooseSoleSequence(random, space, hasOperations) ?? [];
   const duration = pick(
     random,
@@ -169,19 +174,36 @@ function scheduleOf(
     .filter(({ sequence }) => !sequence.startsWith('random-'))
     .flatMap((one) => overlappingFaults(random, space, one));
   const endMs = fixedMs ?? placed.at(-1)?.nextMs ?? untilMs;
-  const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
-  const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
   const abandons = hasOperations && random.below(abandonedOneIn) === 0;
   const drawn = placed.flatMap(({ entries }) => entries);
-  const entries = abandons ? withAbandonedChange(random, drawn, space) : drawn;
-  const all = [
-    slow,
-    ...entries.map(awaitingAgreement),
-    ...overlapping,
-    ...(isEpisode ? reactions(random, space, endMs) : []),
-  ];
-  const schedule = inTimeOrder(compose(all, space, endMs));
-  return { schedule, time: endMs / 1000 };
+  const main = abandons ? withAbandonedChange(random, drawn, space) : drawn;
+  const reacting = isEpisode ? reactions(random, space, endMs, between(random, 0, 3)) : [];
+  return { entries: [...main.map(awaitingAgreement), ...overlapping, ...reacting], endMs };
+}
+
+/**
+ * Draws an episode without sequences. Its cluster serves most of the time, so a reaction meets a
+ * working protocol, and few later faults can free a node that it has left stuck.
+ */
+function onlyReactions(random: Random, space: FaultSpace, { fixedMs }: Layout): Faults {
+  const endMs = fixedMs ?? Math.min(pick(random, durations.reactions) * space.t, maxDurationMs);
+  return { entries: reactions(random, space, endMs, between(random, 2, 4)), endMs };
+}
+
+function scheduleOf(random: Random, given: FaultSpace, layout: Layout) {
+  const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
+  const isReactive = layout.isEpisode && random.below(2) === 0;
+  // Half of the operation tests have no crashes, because a restart would clear what an interrupted
+  // operation has left in memory.
+  const hasCrashes = isReactive || !layout.hasOperations || random.below(2) === 0;
+  const faults = given.faults.filter(
+    ({ kind }) => hasCrashes || !crashKinds.some((crash) => crash.kind === kind),
+  );
+  const space = { ...given, hopMs, faults };
+  const { entries, endMs } = (isReactive ? onlyReactions : sequencesOf)(random, space, layout);
+  const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
+  const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
+  return { schedule: inTimeOrder(compose([slow, ...entries], space, endMs)), time: endMs / 1000 };
 }
 
 /**
@@ -265,10 +287,9 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
   const space = electionSpace(spec, subject, kinds, seconds);
   const fixedMs = seconds && Math.floor(seconds * 1000);
   const hasOperations = name === 'operations' && spec.nodes > 2;
-  const planned = {
-    ...spec,
-    ...scheduleOf(random, space, fixedMs, hasOperations, plan.test.isEpisode),
-  };
+  const isShort = allows(space, 'maintenance') || hasOperations;
+  const layout = { fixedMs, hasOperations, isEpisode: plan.test.isEpisode === true, isShort };
+  const planned = { ...spec, ...scheduleOf(random, space, layout) };
   return {
     ...planned,
     ...loadOf(planned, subject, space.t, random),

@@ -1,5 +1,5 @@
 /**
- * Generates the episodes that a seed searches after an election or operation test of a server. An
+ * Generates the episodes that a seed searches before an election or operation test of a server. An
  * episode is a short test of the same kind, with reactions to the nodes' steps. It omits what makes
  * that test costly: the dimensions of `oneIn`, and all final checks but
  * `survivors`.
@@ -16,17 +16,28 @@ import { huntPlanOf, type Plan, planOf } from './plan.ts';
 import { scheduledTest } from './program.ts';
 import { upTo } from './sampling.ts';
 
-/** An episode costs about a third of a test, so a search takes a little longer than its test. */
-const episodesPerSeed = 4;
+/**
+ * Per CPU second, episodes find more protocol bugs than tests do. Each costs about a quarter of a
+ * test.
+ */
+const episodesPerSeed = 8;
 
-/** One episode in this many has an even number of nodes, which shows a wrong size of a quorum. */
-const evenOneIn = 5;
+/**
+ * The cluster sizes, in turn. Most are small, because fewer nodes cost less and disagree sooner. An
+ * even size shows a wrong quorum, and only a large cluster has a minority of several nodes.
+ */
+const sizes = ['replicated', 'replicated', 'even', 'replicated', 'largest'] as const;
+
+/** An episode has too few updates to reach most limits, so only one in this many varies them. */
+const variedLimitsOneIn = 3;
 
 function episodeOf(plan: Plan, turn: number, seed: number): TestSpec {
-  const isEven = plan.required.includes('even-cluster') && turn % evenOneIn === 0;
+  const size = sizes[turn % sizes.length] ?? 'replicated';
+  const isEven = size === 'even' && plan.required.includes('even-cluster');
   const test: TestSettings = {
     ...plan.test,
-    ...(isEven && { size: 'even' }),
+    size: size === 'even' && !isEven ? 'replicated' : size,
+    ...(turn % variedLimitsOneIn > 0 && { limits: 'lowest' }),
     isEpisode: true,
     finalChecks: { survivors: 1 },
   };
