@@ -25,6 +25,7 @@ import { connectorOf } from './yaml/client.ts';
 import { clientProgramOf } from './yaml/client-program.ts';
 import { type Adapter, type Execute, probed } from './yaml/commands.ts';
 import { formCluster } from './yaml/form.ts';
+import type { HttpClient } from './yaml/http.ts';
 import { lockDefaults } from './yaml/locks.ts';
 import { operationsOf } from './yaml/operations.ts';
 import {
@@ -139,10 +140,19 @@ function systemOf(adapter: Adapter, source: string): System {
 }
 
 /**
+ * The simulator's replacements for the host's processes and HTTP clients. They are passed in,
+ * because the library's entry points must load on an older Node to report its version.
+ */
+interface Simulated {
+  readonly execute: Execute;
+  readonly httpClient: () => HttpClient;
+}
+
+/**
  * Validates the adapter once, and returns a function that creates its system. Each system learns
  * from its own responses only. Throws BadInput that lists everything that is wrong.
  */
-export function systemFactory(value: unknown, source: string, execute?: Execute): () => System {
+export function systemFactory(value: unknown, source: string, simulated?: Simulated): () => System {
   const refuse = (problems: readonly string[]): void => {
     if (problems.length > 0) throw notASystem(source, problems);
   };
@@ -166,8 +176,8 @@ export function systemFactory(value: unknown, source: string, execute?: Execute)
   const adapter = {
     described,
     cwd: dirname(resolve(source)),
-    dial: dialOf(requestsIn(described), grpc),
-    execute,
+    dial: dialOf(requestsIn(described), grpc, simulated?.httpClient),
+    execute: simulated?.execute,
   };
   checkedSystem(systemOf(adapter, source), source);
   return () => adapterOfStage(systemOf(adapter, source));

@@ -13,6 +13,7 @@ import { checkedSystem } from '../problems.ts';
 import type { Options, System } from '../system.ts';
 import { readAdapterYaml } from '../yaml/read.ts';
 import { executeSimulated } from './commands.ts';
+import { simulatedClient } from './http-client.ts';
 import { simulatedServer } from './server.ts';
 import { startAdapter } from './start.ts';
 
@@ -59,7 +60,10 @@ function starterOf(file: string): Start {
   const path = resolve(file);
   readSource(path);
   if (/\.ya?ml$/i.test(file)) {
-    const createSystem = systemFactory(readAdapterYaml(file), file, executeSimulated);
+    const createSystem = systemFactory(readAdapterYaml(file), file, {
+      execute: executeSimulated,
+      httpClient: simulatedClient,
+    });
     return (context) => startAdapter(createSystem(), file, context);
   }
   const id = resolveModule(path, path, 'require');

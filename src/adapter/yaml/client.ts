@@ -90,11 +90,7 @@ export function connectorOf(
   const ids = new RequestIds();
   const { read, acquire, release } = described;
   return async (address, at) => {
-    const channel = await dial(
-      address,
-      read ?? acquire ?? {},
-      at.isSimulated ? 'simulated' : 'workload',
-    );
+    const channel = await dial(address, read ?? acquire ?? {}, !at.isSimulated);
     const nextIds = ids.open(at);
     const exchangeOf = (f: string): Exchange =>
       new Exchange(described, channel, at, seenOf(f), nextIds);

@@ -72,7 +72,7 @@ async function respond(
     return { code: `exit code ${ended.exitCode}`, text, isError: ended.failed };
   }
   const address = to.listen[probe.port ?? 'client'] ?? to.listen.client;
-  const channel = await dial(address, probe, at.isSimulated ? 'simulated' : 'single');
+  const channel = await dial(address, probe);
   try {
     const send = () => channel.send(probe, valuesIn(more, nodeValues(described, at)));
     return await (timeoutMs === undefined ? send() : new Poll(send).within(timeoutMs));

@@ -12,7 +12,6 @@ import { fetchClient, type HttpClient } from './http.ts';
 import type { Methods } from './proto.ts';
 import { conditionsOf, parseJson, type Response } from './responses.ts';
 import { type DescribedClient, methods, type Request, type Rules, type Texts } from './schema.ts';
-import { simulatedClient } from './simulated-http.ts';
 
 export interface Channel {
   send(request: Request & Rules, values: Values): Promise<Response>;
@@ -20,11 +19,11 @@ export interface Channel {
   close(): void;
 }
 
-/** What a channel carries: any request in simulation, or else a workload or a single request. */
-type ChannelUse = 'simulated' | 'workload' | 'single';
-
-/** Opens a channel in the protocol of this request. */
-export type Dial = (address: Address, request: Request, use: ChannelUse) => Promise<Channel>;
+/**
+ * Opens a channel in the protocol of this request. `isForLoad`: it will carry a real cluster's
+ * workload.
+ */
+export type Dial = (address: Address, request: Request, isForLoad?: boolean) => Promise<Channel>;
 
 type Common = Pick<DescribedClient, 'headers' | 'refused'>;
 
@@ -118,14 +117,14 @@ async function respChannel(address: Address): Promise<Channel> {
 
 let keepAlive: Promise<typeof import('./keep-alive.ts')> | undefined;
 
-/** `grpc`: the methods of the adapter's `proto`. */
+/** `grpc`: the methods of the adapter's `proto`. `httpClient` replaces the host's clients. */
 export const dialOf =
-  (common: Common, grpc: Methods | undefined): Dial =>
-  async (address, { send, rpc }, use) => {
+  (common: Common, grpc: Methods | undefined, httpClient?: () => HttpClient): Dial =>
+  async (address, { send, rpc }, isForLoad) => {
     if (send !== undefined) return respChannel(address);
     if (rpc && grpc) return grpcChannel(address, common, grpc);
-    if (use === 'simulated') return httpChannel(address, common, simulatedClient());
-    if (use === 'single') return httpChannel(address, common, fetchClient());
+    if (httpClient) return httpChannel(address, common, httpClient());
+    if (!isForLoad) return httpChannel(address, common, fetchClient());
     keepAlive ??= import('./keep-alive.ts');
     return httpChannel(address, common, (await keepAlive).keepAliveClient());
   };

@@ -12,7 +12,7 @@ describe('a placeholder in a structured body', () => {
   async function sent(body, id) {
     const request = { POST: '/', body };
     const address = { host: '127.0.0.1', port: echo.address().port };
-    const channel = await dialOf({}, undefined)(address, request, 'single');
+    const channel = await dialOf({}, undefined)(address, request);
     return (await channel.send(request, valuesIn({ id }))).text;
   }
 

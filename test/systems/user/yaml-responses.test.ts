@@ -88,14 +88,13 @@ describe('the responses to a YAML client', () => {
     const sent = [];
     const address = await http((_, body) => sent.push(JSON.parse(body)) && [200]);
     const system = adapter({ write: { body: ['{clientId}', '{requestNumber|number}'] } });
-    const connect = () => system.connect(address, atOf('n1'));
+    const connect = () => system.connect(address, atOf('n1', { isSimulated: true }));
     const [a, b] = [await connect(), await connect()];
     for (const client of [a, b, a]) await client.write('k', 0);
-    const [[first]] = sent;
     assert.deepEqual(sent, [
-      [first, 1],
-      [String(Number(first) + 1), 2],
-      [first, 3],
+      ['1', 1],
+      ['2', 2],
+      ['1', 3],
     ]);
   });
 

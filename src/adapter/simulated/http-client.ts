@@ -1,12 +1,17 @@
 /**
- * The HTTP client of a simulated cluster, directly on the simulator's connections. It sends what
- * the client of a real workload sends. `fetch` costs more, and repeats each request that gets the
+ * The HTTP client of a YAML adapter, directly on the simulator's connections. It sends what the
+ * client of a real workload sends. `fetch` costs more, and repeats each request that gets the
  * status 421, with which many servers refuse.
  */
 
 import { Exchange, type Origin } from '../../sim/runtime/net/http-client.ts';
-import { directClient, type HttpClient, type HttpRequest, headersWithDefaults } from './http.ts';
-import type { Response } from './responses.ts';
+import {
+  directClient,
+  type HttpClient,
+  type HttpRequest,
+  headersWithDefaults,
+} from '../yaml/http.ts';
+import type { Response } from '../yaml/responses.ts';
 
 /** A header that needs no validation, and does not concern the connection or the framing. */
 const plainHeader =
