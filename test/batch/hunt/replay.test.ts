@@ -46,7 +46,7 @@ describe('replaying a repro whose execution has changed', function () {
     assert.equal((await replayRepro(repro, { variations: 0 })).kind, 'other');
     const replayed = await replayRepro(repro);
     assert.equal(replayed.kind, 'same-failure');
-    assert.match(describeReplay(replayed, repro), /in variation \d+: .*its bug is still there/);
+    assert.match(describeReplay(replayed, repro), /in variation \d+: .*The fix is incomplete/);
     assert.deepEqual(await replayRepro(repro), replayed);
   });
 
