@@ -1,17 +1,19 @@
 /**
- * Which fault sequence does each bug need? It runs the tests of a simulated hunt, and repeats each
- * failing test without one sequence at a time.
+ * Which fault sequence does each bug need? It runs the tests of a simulated hunt with their
+ * searches, and repeats each failing test without one sequence at a time. The moves of an episode
+ * count as the sequence `reactions`.
  *
  *     node bench/ablation.ts ADAPTER [BUG...] [--tests 50] [--failures 3] [--seed 1] [--only NAMES]
  *
  * A BUG is a value of the adapter's option `bug`; `protocol-bugs` prints the planted ones
- * and their folder. --only skips the tests that have none of these sequences.
+ * and their folder. --only skips the searches, and the tests that have none of these sequences.
  */
 
 import { parseArgs } from 'node:util';
 import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
 import { upTo } from '#src/batch/hunt/generate/sampling';
 import { familyOf, sequences } from '#src/batch/hunt/generate/sequences';
+import { episodesOf } from '#src/batch/hunt/generate/server-episodes';
 import { measuredMs, planProtocol } from '#src/batch/hunt/protocol-depth';
 import { runAttempts } from '#src/batch/hunt/run-attempts';
 import { inconclusive, runSimulated } from '#src/batch/hunt/run-simulated';
@@ -87,11 +89,13 @@ async function ablate(subject: HuntSubject, firstSeed: number): Promise<string> 
       const isWanted = only?.some((name) => sequencesIn(spec).includes(name)) ?? true;
       if (!isWanted && !(points && tests < warmUp)) return undefined;
       tests += 1;
-      return (await runAttempts(subject, [{ seed, spec }], options))[0];
+      const episodes = only || derived ? [] : episodesOf(subject, seed);
+      return (await runAttempts(subject, [{ seed, spec, episodes }], options))[0];
     };
     const attempt = await (points?.attempt(seed, run) ?? run());
     if (attempt?.verdict.kind !== 'failed') continue;
-    found.push(`  seed ${seed} needs ${await neededBy(spec)}: ${attempt.verdict.signature}`);
+    const needed = await neededBy(attempt.unshrunk?.spec ?? spec);
+    found.push(`  seed ${seed} needs ${needed}: ${attempt.verdict.signature}`);
   }
   return [`${found.length} of ${tests} tests fail`, ...found].join('\n');
 }
