@@ -32,6 +32,7 @@ const operationDefects = {
   'new-command': 'the first build does not apply the commands of the second',
   'first-quorum': 'the size of a quorum grows only at a restart',
   'keeps-removed': 'after a restart, removed nodes count as voters again',
+  'concurrent-changes': 'a leader accepts a membership change while another is uncommitted',
 };
 
 function built(): string {

@@ -10,15 +10,13 @@ import { refuseUnobservable } from '#src/run/triggers/observable';
 import { addSystem } from '#src/systems/index';
 
 const system = 'searched-server';
+const adapter = { name: system, command: () => ['kv'], connect: () => ({}), leads: () => true };
 const subject = { system, workload: 'register' };
 const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
 
 describe("a server's search", () => {
   before(() => {
-    addSystem(
-      { name: system, command: () => ['kv'], connect: () => ({}), leads: () => true },
-      `${system}.ts`,
-    );
+    addSystem(adapter, `${system}.ts`);
   });
 
   describe('has episodes', () => {
@@ -50,6 +48,26 @@ describe("a server's search", () => {
         schedule.every(({ sequence = 'reactions' }) => sequence === 'reactions'),
       );
       assert.ok(reactive > 0.35 && reactive < 0.65, String(reactive));
+    });
+
+    it('with membership changes at a deposed leader, in the search of any election test', () => {
+      const changing = { ...subject, system: `${system}-with-members` };
+      const operations = { members: () => [], add: () => undefined, remove: () => undefined };
+      addSystem({ ...adapter, ...operations, name: changing.system }, `${changing.system}.ts`);
+      const searches = seeds
+        .filter((seed) => planOf(changing, 'sim', seed).name === 'elections')
+        .map((seed) => episodesOf(changing, seed));
+      assert.ok(searches.every((all) => all.some(({ focus }) => focus === 'operations')));
+      const changesOfDeposed = searches.flat().flatMap(({ schedule, focus }) => {
+        const moves = schedule.filter(({ sequence }) => sequence === 'reactions');
+        const changes = moves.filter(({ fault }) => fault.kind === 'membership');
+        assert.ok(changes.length === 0 || focus !== 'elections');
+        const startOf = ({ at, on }) => at + (on?.delay ?? 0);
+        return moves
+          .filter(({ fault, target }) => fault.kind === 'partition' && target === 'leader')
+          .map((cut) => changes.filter((one) => Math.abs(startOf(one) - startOf(cut)) < 20).length);
+      });
+      assert.ok([1, 2, 3].every((count) => changesOfDeposed.includes(count)));
     });
 
     it('whose repros a real cluster can run', () => {

@@ -10,6 +10,8 @@ import { huntSummary } from '#reports/hunt/console';
 import { compose, place } from '#src/batch/hunt/generate/compose';
 import { huntPlanOf } from '#src/batch/hunt/generate/plan';
 import { programStrategy } from '#src/batch/hunt/generate/program';
+import { upTo } from '#src/batch/hunt/generate/sampling';
+import { episodesOf } from '#src/batch/hunt/generate/server-episodes';
 import { hunt } from '#src/batch/hunt/hunt';
 import { factsOf } from '#src/batch/hunt/search-coverage';
 import { drawTest } from '#src/batch/hunt/strategies';
@@ -89,6 +91,24 @@ describe('situations', () => {
       ['backlog', 'big-batch'],
     ])
       itFinds(() => subject, situation, bug, twin);
+
+    it("an election test's search finds concurrent-changes at a deposed leader", async () => {
+      const isChange = ({ fault, sequence }) =>
+        sequence === 'reactions' && fault.kind === 'membership';
+      const searched = { ...withMembers, workload: 'register' };
+      const episodes = upTo(40)
+        .flatMap((round) => episodesOf(searched, seedOf(searched, 'elections', round)))
+        .filter(({ schedule }) => schedule.some(isChange));
+      const result = (test, bug) => resultOf(searched, '', test, { bug });
+      for (const episode of episodes) {
+        const test = { ...episode, recoveryTimeoutMs: 5000 };
+        if (!(await result(test, 'concurrent-changes')).startsWith('failed')) continue;
+        const schedule = test.schedule.filter((entry) => !isChange(entry));
+        assert.equal(await result({ ...test, schedule }, 'concurrent-changes'), 'passed');
+        return assert.equal(await result(test, 'none'), 'passed');
+      }
+      assert.fail(`none of ${episodes.length} episodes found it`);
+    });
 
     it('every-replica exposes a crash point that peers would repair', async () => {
       const sized = { system: subject.system, nodes: 3, workload: 'register', rate: 20 };

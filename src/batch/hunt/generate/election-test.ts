@@ -62,7 +62,7 @@ const durations = {
   usual: [16, 40, 52],
   short: [14, 28, 36],
   episode: [6, 10, 16],
-  reactions: [5, 8],
+  reactions: [5, 8, 13],
 };
 /** The range of the pause between two sequences. */
 const pauses = { min: 0.25, max: 1.5 };
@@ -119,15 +119,18 @@ const operationTestSequences = [
  * Chooses a sequence that fills the test alone, with its possible durations, or undefined for a
  * test of several sequences. The end of `successive-leaders` can only be estimated, so a next
  * sequence would come late or disturb it. Tests of random faults are short, because only the last
- * faults can leave a node stuck.
+ * faults can leave a node stuck. An episode has its reactions instead, which find more.
  */
-const chooseSoleSequence = (random: Random, space: FaultSpace, hasOperations: boolean) =>
-  weighted<readonly [SequenceName, readonly number[]] | undefined>(random, [
+function chooseSoleSequence(random: Random, space: FaultSpace, layout: Layout) {
+  const { hasOperations, isEpisode } = layout;
+  const hasRandomFaults = !hasOperations && !isEpisode && fits('random-faults', space);
+  return weighted<readonly [SequenceName, readonly number[]] | undefined>(random, [
     [undefined, 4],
     [['successive-leaders', [32]], !hasOperations && seesElections(space) ? 3 : 0],
-    [['random-faults', [7, 10, 16]], !hasOperations && fits('random-faults', space) ? 4 : 0],
+    [['random-faults', [7, 10, 16]], hasRandomFaults ? 4 : 0],
     [['random-operations', [8, 16]], hasOperations && fits('random-operations', space) ? 3 : 0],
   ]);
+}
 
 /** The faults of a test, and when its workload ends. */
 interface Faults {
@@ -145,7 +148,7 @@ interface Layout {
 
 function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults {
   const { fixedMs, hasOperations, isEpisode, isShort } = layout;
-  const [soleSequence, soleDurations] = chooseSoleSequence(random, space, hasOperations) ?? [];
+  const [soleSequence, soleDurations] = chooseSoleSequence(random, space, layout) ?? [];
   const duration = pick(
     random,
     isEpisode
@@ -177,7 +180,8 @@ function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults 
   const abandons = hasOperations && random.below(abandonedOneIn) === 0;
   const drawn = placed.flatMap(({ entries }) => entries);
   const main = abandons ? withAbandonedChange(random, drawn, space) : drawn;
-  const reacting = isEpisode ? reactions(random, space, endMs, between(random, 0, 3)) : [];
+  const pairs = isEpisode ? between(random, 0, 3) : 0;
+  const reacting = reactions(random, space, { pairs, endMs, hasOperations });
   return { entries: [...main.map(awaitingAgreement), ...overlapping, ...reacting], endMs };
 }
 
@@ -185,9 +189,11 @@ function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults 
  * Draws an episode without sequences. Its cluster serves most of the time, so a reaction meets a
  * working protocol, and few later faults can free a node that it has left stuck.
  */
-function onlyReactions(random: Random, space: FaultSpace, { fixedMs }: Layout): Faults {
+function onlyReactions(random: Random, space: FaultSpace, layout: Layout): Faults {
+  const { fixedMs, hasOperations } = layout;
   const endMs = fixedMs ?? Math.min(pick(random, durations.reactions) * space.t, maxDurationMs);
-  return { entries: reactions(random, space, endMs, between(random, 2, 4)), endMs };
+  const pairs = between(random, 3, 5);
+  return { entries: reactions(random, space, { pairs, endMs, hasOperations }), endMs };
 }
 
 function scheduleOf(random: Random, given: FaultSpace, layout: Layout) {

@@ -8,71 +8,25 @@
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
-import { weighted } from '#packages/core/random/weighted';
-import { campaignOf } from './election-sequences.ts';
-import { blackout, crash, hold, isolate } from './faults.ts';
+import { isolate } from './faults.ts';
+import { chooseMove, type Occasion } from './moves.ts';
 import { between, upTo } from './sampling.ts';
-import type { Anchor } from './sequence.ts';
-import { allows, canCrash, type FaultSpace } from './space.ts';
+import type { FaultSpace } from './space.ts';
 
-type Move = (random: Random, anchor: Anchor, space: FaultSpace) => ScheduleEntry[];
-
-/** The node restarts at once, while the messages of its previous process are still in flight. */
-const restart: Move = (random, anchor) => [
-  { ...anchor, for: 1, fault: pick(random, [blackout, crash(random)]) },
-];
-
-const cutOff: Move = (random, anchor, { t, nodes }) => {
-  const fault = {
-    ...isolate,
-    style: pick(random, ['drop', 'hold']),
-    ...(nodes.length > 3 && random.below(2) === 0
-      ? { shape: 'halves' }
-      : { direction: pick(random, ['both', 'both', 'in', 'out']) }),
+/**
+ * Draws the step of an occasion. It is undefined for a move at a random time, and if the system
+ * shows no such step. The first message of a shape marks a rare exchange, such as that of a
+ * snapshot.
+ */
+function chooseStep(random: Random, occasion: Occasion, { triggers }: FaultSpace) {
+  const steps: Record<Occasion, readonly Trigger[]> = {
+    write: triggers.filter(({ disk }) => disk === 'write'),
+    disk: triggers.filter(({ disk }) => disk !== undefined),
+    event: triggers.filter(({ event }) => event !== undefined),
+    message: [1, 1, 2, 3].map((count) => ({ message: 'new', count })),
+    time: [],
   };
-  return [{ ...anchor, for: between(random, t / 2, 4 * t), fault }];
-};
-
-/** The node restarts, and receives nothing until it has campaigned with the state it recovered. */
-const recover: Move = (random, anchor, space) => [
-  ...restart(random, anchor, space),
-  { ...anchor, for: 2.5 * space.t, fault: { ...isolate, direction: 'in' } },
-];
-
-/** The node's connections break, too briefly for an election, and lose what is in flight. */
-const reset: Move = (_, anchor, { hopMs = 1 }) => [{ ...anchor, for: hopMs, fault: isolate }];
-
-/**
- * Leadership is transferred. In half of the moves, the old leader receives nothing from the next
- * candidacy on, and so does not learn the outcome.
- */
-const transfer: Move = (random, anchor, space) => {
-  const fault = { kind: 'transfer', overlap: true, once: true };
-  const on = campaignOf(space);
-  if (on === undefined || random.below(2) === 0) return [{ ...anchor, for: 1, fault }];
-  return [
-    { ...anchor, for: 1, fault, target: 'follower' },
-    { at: anchor.at, on, for: 2 * space.t, fault: { ...hold, direction: 'in' }, target: 'leader' },
-  ];
-};
-
-const chooseMove = (random: Random, space: FaultSpace): Move =>
-  weighted(random, [
-    [restart, canCrash(space) ? 4 : 0],
-    [recover, canCrash(space) ? 1 : 0],
-    [cutOff, 4],
-    [reset, 2],
-    [transfer, allows(space, 'transfer') ? 2 : 0],
-  ] as const);
-
-/**
- * Draws a step. Every system has disk calls and messages, and they are few, so each gets a third of
- * the reactions. The first message of a shape marks a rare exchange, such as that of a snapshot.
- */
-function chooseStep(random: Random, { triggers }: FaultSpace): Trigger {
-  const diskCalls = triggers.filter(({ disk }) => disk !== undefined);
-  const newMessages = [1, 1, 2, 3].map((count) => ({ message: 'new', count }) as const);
-  return pick(random, pick<readonly Trigger[]>(random, [triggers, diskCalls, newMessages]));
+  return steps[occasion].length > 0 ? pick(random, steps[occasion]) : undefined;
 }
 
 /**
@@ -84,26 +38,34 @@ function lagUntil(random: Random, at: number, { t }: FaultSpace): ScheduleEntry[
   return ms < t ? [] : [{ at: at - ms, for: ms, fault: isolate, target: 'follower' }];
 }
 
-/** Draws `pairs` pairs of a step and a move, each of which is armed up to three times. */
+interface Reacting {
+  /** How many pairs of a step and a move to draw. Each is armed up to three times. */
+  readonly pairs: number;
+  readonly endMs: number;
+  readonly hasOperations: boolean;
+}
+
+/** Draws the reactions of an episode whose workload ends at `endMs`. */
 export function reactions(
   random: Random,
   space: FaultSpace,
-  endMs: number,
-  pairs: number,
+  { pairs, endMs, hasOperations }: Reacting,
 ): Schedule {
   const { hopMs = 1 } = space;
   return upTo(pairs).flatMap(() => {
-    const step = chooseStep(random, space);
-    const move = chooseMove(random, space);
-    const target = pick(random, [triggerTarget, triggerTarget, 'leader']);
+    const { move, occasion } = chooseMove(random, space, hasOperations);
+    const step = chooseStep(random, occasion, space);
+    const node = step ? triggerTarget : 'one';
+    const target = pick(random, [node, node, 'leader']);
     const delay = pick(random, [0, 0, 1, between(random, 1, 4 * hopMs)]);
     // A shape is new only once, so its reaction is armed only once.
-    const times = step.message ? 1 : between(random, 1, 3);
+    const times = step?.message ? 1 : between(random, 1, 3);
     return upTo(times)
       .flatMap(() => {
         const at = random.below(endMs);
-        const lag = step.message && random.below(3) > 0 ? lagUntil(random, at, space) : [];
-        return [...lag, ...move(random, { at, on: { ...step, delay }, target }, space)];
+        const lag = step?.message && random.below(3) > 0 ? lagUntil(random, at, space) : [];
+        const anchor = { at, target, ...(step && { on: { ...step, delay } }) };
+        return [...lag, ...move(random, anchor, space)];
       })
       .map((entry) => ({ ...entry, sequence: 'reactions' }));
   });

@@ -1,8 +1,7 @@
 /**
  * Generates the episodes that a seed searches before an election or operation test of a server. An
- * episode is a short test of the same kind, with reactions to the nodes' steps. It omits what makes
- * that test costly: the dimensions of `oneIn`, and all final checks but
- * `survivors`.
+ * episode is a short test of either kind, with reactions to the nodes' steps. It omits what makes
+ * those tests costly: the dimensions of `oneIn`, and all final checks but `survivors`.
  */
 
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -17,8 +16,8 @@ import { scheduledTest } from './program.ts';
 import { upTo } from './sampling.ts';
 
 /**
- * Per CPU second, episodes find more protocol bugs than tests do. Each costs about a quarter of a
- * test.
+ * An episode costs about a quarter of a test. Per CPU second, it finds as many protocol bugs as an
+ * election test does, and about three times as many as the tests of other situations.
  */
 const episodesPerSeed = 8;
 
@@ -26,7 +25,21 @@ const episodesPerSeed = 8;
  * The cluster sizes, in turn. Most are small, because fewer nodes cost less and disagree sooner. An
  * even size shows a wrong quorum, and only a large cluster has a minority of several nodes.
  */
-const sizes = ['replicated', 'replicated', 'even', 'replicated', 'largest'] as const;
+const sizes = [
+  'replicated',
+  'replicated',
+  'largest',
+  'replicated',
+  'even',
+  'replicated',
+  'replicated',
+] as const;
+
+/**
+ * The layouts, in turn. A search has both, whichever its own test has, because a short hunt may not
+ * reach an operation test.
+ */
+const layouts = ['elections', 'operations', 'elections', 'elections', 'operations'] as const;
 
 /** An episode has too few updates to reach most limits, so only one in this many varies them. */
 const variedLimitsOneIn = 3;
@@ -34,6 +47,8 @@ const variedLimitsOneIn = 3;
 function episodeOf(plan: Plan, turn: number, seed: number): TestSpec {
   const size = sizes[turn % sizes.length] ?? 'replicated';
   const isEven = size === 'even' && plan.required.includes('even-cluster');
+  const layout = layouts[turn % layouts.length] ?? plan.name;
+  const name = plan.required.includes(layout) ? layout : plan.name;
   const test: TestSettings = {
     ...plan.test,
     size: size === 'even' && !isEven ? 'replicated' : size,
@@ -41,7 +56,7 @@ function episodeOf(plan: Plan, turn: number, seed: number): TestSpec {
     isEpisode: true,
     finalChecks: { survivors: 1 },
   };
-  const episode = { ...plan, turn, test, has: () => false };
+  const episode = { ...plan, name, turn, test, has: () => false };
   const spec = withFinalChecks(scheduledTest(episode, seed), episode);
   return isEven ? { ...spec, focus: 'even-cluster' } : spec;
 }
