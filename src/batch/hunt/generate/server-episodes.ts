@@ -16,8 +16,8 @@ import { scheduledTest } from './program.ts';
 import { upTo } from './sampling.ts';
 
 /**
- * An episode costs about a quarter of a test. Per CPU second, it finds as many protocol bugs as an
- * election test does, and about three times as many as the tests of other situations.
+ * An episode costs about a quarter of a test. Per simulated event, it finds as many protocol bugs
+ * as an election test does, and about three times as many as the tests of other situations.
  */
 const episodesPerSeed = 8;
 
