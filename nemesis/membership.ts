@@ -358,7 +358,8 @@ export const membership: ShippedFault<Membership> = {
   sentence(subject, { change, cutOff: isCutOff, decommission }) {
     const { who } = subject;
     const how = isCutOff === true ? ' while isolated' : '';
-    if (change === 'add') return `a node joins ${who}${how}`;
+    if (change === 'add')
+      return `a node joins the cluster${isCutOff === true ? ` while ${who} ${isOrAre(subject)} isolated` : ''}`;
     if (change === 'remove')
       return `${who} ${isOrAre(subject)} removed from the cluster${how}${decommission ? ', and stopped for good' : ''}`;
     if (change === 'demote') return `${who} ${isOrAre(subject)} demoted to learner${how}`;

@@ -60,7 +60,7 @@ function faultInWords(fault: FaultFigures, span: Span): string {
   const strikes = (fault.strikes ?? []).filter((strike) => overlaps(span, strike));
   const states = strikesInWords(strikes);
   const name = plain(nameOf(fault));
-  if (fault.startMs > span.toMs)
+  if (fault.startMs > span.toMs || fault.outcome.kind === 'aborted')
     return `since ${duration(onsetMs(fault))} a fault (${name}) was being injected`;
   const since = `since ${duration(fault.startMs)}`;
   if (states.length > 0) return `${states.join(', ')} (${name}, ${since})`;
@@ -73,7 +73,8 @@ function faultInWords(fault: FaultFigures, span: Span): string {
 function faultsThen(faults: readonly FaultFigures[], span: Span, sinceMs = span.fromMs): string {
   if (faults.length === 0) return noFault;
   const installed = faults.filter(({ outcome }) => outcome.kind === 'installed');
-  const active = installed.filter((fault) => overlaps(span, fault));
+  const aborted = faults.filter(({ outcome }) => outcome.kind === 'aborted');
+  const active = [...installed, ...aborted].filter((fault) => overlaps(span, fault));
   if (active.length > 0) {
     const words = active.map((one) => faultInWords(one, span)).join('; ');
     return `${words.replace(/^since/, 'Since')}.`;

@@ -5,7 +5,7 @@ import { attemptsOf, countOutcomes } from '#packages/core/metrics/attempts';
 import { availability } from '#packages/core/metrics/availability';
 import { costPerOp } from '#packages/core/metrics/cost';
 import { coverageOf } from '#packages/core/metrics/coverage';
-import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import { faultWindowsOf, playedFaultsOf } from '#packages/core/metrics/fault-windows';
 import { type FaultWindow, faultFigures } from '#packages/core/metrics/faults';
 import { gapsOf } from '#packages/core/metrics/gaps';
 import { latencyByF, quantiles } from '#packages/core/metrics/latency';
@@ -346,6 +346,23 @@ describe('metrics: faults', () => {
       ],
     );
     assert.deepEqual(found[0]?.parameters, { kind: 'kill' });
+  });
+
+  it('ends an injection that is pending at the end of the history as aborted', () => {
+    const line = (at, type, f, value) => ({ time: at * ms, type, process: 'nemesis', f, value });
+    const history = [
+      line(10, 'invoke', 'membership', { index: 1, target: 'follower' }),
+      line(20, 'invoke', 'partition', { index: 0, target: 'leader' }),
+      line(21, 'info', 'partition', { index: 0, outcome: installed, detail: 'cut' }),
+      line(30, 'invoke', 'heal-partition', { index: 0 }),
+    ].map((one, index) => ({ ...one, index }));
+    assert.deepEqual(
+      playedFaultsOf(history).map((f) => [f.startNs / ms, f.endNs / ms, f.outcome.kind, f.detail]),
+      [
+        [20, 30, 'installed', 'cut'],
+        [10, 30, 'aborted', undefined],
+      ],
+    );
   });
 
   it('a fault that skipped some targets counts for coverage only on the nodes it hit', () => {

@@ -183,13 +183,20 @@ describe('the impact and evidence of a failure', () => {
   });
 
   it('names a fault that was not confirmed, but none that was skipped', async () => {
-    const ended = (kind) =>
-      explained(overwritten, register, [
-        { ...fault('membership', 900, 900), begunMs: 400, outcome: { kind, reason: 'no leader' } },
-      ]);
+    const change = (kind) => ({
+      ...fault('membership', 900, 900),
+      begunMs: 400,
+      outcome: { kind, reason: 'no leader' },
+    });
+    const ended = (kind) => explained(overwritten, register, [change(kind)]);
     const { headline, steps } = await ended('aborted');
     assert.match(headline, / during a membership change$/);
     assert.match(steps[2], /^Fault attempted until 900 ms, with an indeterminate outcome: /);
+    const [meanwhile] = circumstancesOf(
+      { faults: [change('aborted')], leaderships: [] },
+      { fromMs: 900, toMs: 900 },
+    );
+    assert.equal(meanwhile, 'Since 400 ms a fault (membership) was being injected.');
     const skipped = await ended('skipped');
     assert.doesNotMatch(skipped.headline + skipped.steps, /membership/);
   });

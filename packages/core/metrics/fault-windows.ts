@@ -112,10 +112,9 @@ const latest = new WeakMap<
 >();
 
 /**
- * One window per `info` operation that reports an injection, in chronological order. It ends at the
- * `info` of its healing, at the end of the history if it was not healed, or at its own start if it
- * was skipped or aborted. Operations without a schedule index (`value.index`) are not faults and
- * are ignored.
+ * One window per injection, in chronological order. It ends at the `info` of its healing, at the
+ * end of the history if it was not healed, or at its own start if it was skipped or aborted.
+ * Operations without a schedule index (`value.index`) are not faults and are ignored.
  */
 export function faultWindowsOf(history: History): FaultWindow[] {
   const known = latest.get(history);
@@ -125,18 +124,36 @@ export function faultWindowsOf(history: History): FaultWindow[] {
   return [...windows];
 }
 
+/**
+ * The operations that end injections, and by schedule index those that end healings. A violation
+ * ends a history at once. An injection that is still pending then may have caused it, so it ends
+ * there as aborted.
+ */
+function completionsIn(history: History, historyEndNs: number) {
+  const healed = new Map<unknown, Operation>();
+  const pending = new Map<unknown, Operation>();
+  const injected: Operation[] = [];
+  for (const op of remarksIn(history)) {
+    const place = fieldOf(op.value, 'index');
+    if (place === undefined) continue;
+    if (op.f.startsWith(healing)) {
+      if (op.type === 'info') healed.set(place, op);
+    } else if (op.type === 'invoke') pending.set(place, op);
+    else if (op.type === 'info') {
+      pending.delete(place);
+      injected.push(op);
+    }
+  }
+  const outcome = { kind: 'aborted', reason: 'the history ends during its injection' };
+  for (const op of pending.values())
+    injected.push({ ...op, time: historyEndNs, value: { ...Object(op.value), outcome } });
+  return { injected, healed };
+}
+
 function windowsIn(history: History): FaultWindow[] {
   const historyEndNs = history.at(-1)?.time ?? 0;
   const givenUp = givenUpIn(history);
-  const healed = new Map<unknown, Operation>();
-  const injected: Operation[] = [];
-  for (const op of remarksIn(history)) {
-    if (op.type !== 'info') continue;
-    const place = fieldOf(op.value, 'index');
-    if (place === undefined) continue;
-    if (op.f.startsWith(healing)) healed.set(place, op);
-    else injected.push(op);
-  }
+  const { injected, healed } = completionsIn(history, historyEndNs);
   const injections = injectionsIn(history);
   return injected.map((op) => {
     const place = fieldOf(op.value, 'index');
@@ -195,7 +212,6 @@ function affectedIn(injection: unknown): { readonly affected?: AffectedLinks } {
  * of the run.
  */
 export function playedFaultsOf(history: History): PlayedFault[] {
-  const begun = new Map<unknown, number>();
   const injections = new Map<unknown, unknown>();
   const gone: PlayedFault[] = [];
   for (const op of remarksIn(history)) {
@@ -208,15 +224,11 @@ export function playedFaultsOf(history: History): PlayedFault[] {
       });
     }
     const place = fieldOf(op.value, 'index');
-    if (place === undefined || op.f.startsWith(healing)) continue;
-    if (op.type === 'invoke') begun.set(place, op.time);
-    else injections.set(place, op.value);
+    if (place !== undefined && !op.f.startsWith(healing)) injections.set(place, op.value);
   }
-  const places = [...injections.keys()];
-  const windows = faultWindowsOf(history).map((window, i) => {
-    const place = places[i];
-    const startNs = begun.get(place) ?? window.startNs;
-    const value = injections.get(place);
+  const windows = faultWindowsOf(history).map((window) => {
+    const startNs = window.begunNs ?? window.startNs;
+    const value = injections.get(window.index);
     return { ...window, startNs, detail: fieldOf(value, 'detail'), ...affectedIn(value) };
   });
   return [...windows, ...gone];

@@ -59,6 +59,10 @@ export function spansOn({ fault, state }: NumberedFault, node: string): readonly
 
 export const tookEffect = ({ fault }: NumberedFault): boolean => fault.outcome.kind === 'installed';
 
+/** Such as a membership change that the cluster did not confirm. It may have taken effect. */
+export const isUnconfirmed = ({ fault }: NumberedFault): boolean =>
+  fault.outcome.kind === 'aborted';
+
 /** `n1, n4`; a dash for none. */
 export const namesOf = (nodes: readonly string[]): string =>
   nodes.length === 0 ? '–' : nodes.join(', ');

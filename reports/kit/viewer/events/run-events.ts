@@ -6,9 +6,10 @@ import {
   type ReportData,
   type RunEvent,
 } from '../../../run/types.ts';
+import { onsetMs } from '../../fault-name.ts';
 import { leadershipText } from '../../leaders.ts';
 import { duration } from '../../text.ts';
-import { type NumberedFault, tookEffect } from '../fault-words.ts';
+import { isUnconfirmed, type NumberedFault, tookEffect } from '../fault-words.ts';
 
 /** Builds its text on demand: a page may hold a million operations. */
 class OperationEvent implements RunEvent {
@@ -56,19 +57,24 @@ class OperationEvent implements RunEvent {
 }
 
 export function runEvents(
-  { operations, leaderships, era, events }: ReportData,
+  { operations, leaderships, era, events, durationMs }: ReportData,
   faults: readonly NumberedFault[],
 ): RunEvent[] {
+  const event = (timeMs: number | undefined, text: string): RunEvent[] =>
+    timeMs === undefined ? [] : [{ timeMs, node: '', kind: 'fault', text }];
+  const attempted = faults
+    .filter(isUnconfirmed)
+    .flatMap(({ fault, title }) => event(onsetMs(fault), `fault ${title} (unconfirmed)`));
   const injected = faults.filter(tookEffect).flatMap(({ fault, title, number }): RunEvent[] => {
-    const event = (timeMs: number | undefined, text: string): RunEvent[] =>
-      timeMs === undefined ? [] : [{ timeMs, node: '', kind: 'fault', text }];
+    // A violation ends a run before its faults are healed.
+    const healedMs = fault.endMs < durationMs ? fault.endMs : undefined;
     return [
       ...event(fault.begunMs, `fault ${number} is being injected`).map((one) => ({
         ...one,
         isPreliminary: true,
       })),
       ...event(fault.startMs, `fault ${title}`),
-      ...event(fault.endMs, `fault ${number} is healed`),
+      ...event(healedMs, `fault ${number} is healed`),
     ];
   });
   const led = leaderships.map(
@@ -83,5 +89,7 @@ export function runEvents(
     { length: operations.count },
     (_, at) => new OperationEvent(operations, at),
   );
-  return injected.concat(led, invoked, events?.list ?? []).sort((a, b) => a.timeMs - b.timeMs);
+  return injected
+    .concat(attempted, led, invoked, events?.list ?? [])
+    .sort((a, b) => a.timeMs - b.timeMs);
 }

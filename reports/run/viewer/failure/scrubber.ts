@@ -1,11 +1,12 @@
 /** The run, or the part of it with the evidence, in a few rows. Dragging in it moves the cursor. */
 
 import { multiples } from 'porcupine-ts/ticks';
+import { onsetMs } from '../../../kit/fault-name.ts';
 import { seconds } from '../../../kit/text.ts';
 import { leaderSpans } from '../../../kit/viewer/charts/lanes.ts';
 import { moment, timeStep } from '../../../kit/viewer/charts/ticks.ts';
 import { h } from '../../../kit/viewer/dom.ts';
-import { tookEffect } from '../../../kit/viewer/fault-words.ts';
+import { isUnconfirmed, tookEffect } from '../../../kit/viewer/fault-words.ts';
 import { type OperationColumns, outcomeNames } from '../../types.ts';
 import { type Failure, troublesOf } from './failure.ts';
 
@@ -63,11 +64,16 @@ function faultRows({ faults, outages }: Failure): Bar[][] {
   const injected = faults
     .filter(tookEffect)
     .map(({ fault, words }) => ({ fromMs: fault.startMs, toMs: fault.endMs, text: words }));
+  const attempted = faults.filter(isUnconfirmed).map(({ fault, words }) => ({
+    fromMs: onsetMs(fault),
+    toMs: fault.endMs,
+    text: `${words} (unconfirmed)`,
+  }));
   const checks = outages
     .filter(({ isOfCheck }) => isOfCheck)
     .map((one) => ({ ...one, text: `${one.node} is ${one.state} (final check)` }));
   const rows = Array.from({ length: faultRowsMax }, (): Bar[] => []);
-  for (const one of [...injected, ...checks].sort((a, b) => a.fromMs - b.fromMs)) {
+  for (const one of [...injected, ...attempted, ...checks].sort((a, b) => a.fromMs - b.fromMs)) {
     const free = rows.find((row) => (row.at(-1)?.toMs ?? -Infinity) <= one.fromMs);
     (free ?? rows.at(-1))?.push({ ...one, look: 'fault' });
   }
