@@ -3,7 +3,7 @@
  * in the adapter's rules.
  */
 
-import { UnexplainedResponse } from '../mistakes.ts';
+import { SuspectResponse, UnexplainedResponse } from '../mistakes.ts';
 import { excerpt, type Response } from './responses.ts';
 import type { ClientOperation as Operation } from './schema.ts';
 import { areDifferent, type Shape, shapeOf } from './suspicion.ts';
@@ -106,6 +106,12 @@ export class Observations {
     const first = this.#shapes.get(f) ?? shape;
     this.#shapes.set(f, first);
     if (!areDifferent(first, shape)) return;
+    // The earlier reads remain valid if an error status has marked their missing keys.
+    if (f === 'read' && first.response.isError && !response.isError && this.hasReadValue) {
+      throw new SuspectResponse(
+        `the response to a read holds no value (${excerpt(response)}), although an earlier missing key had another one (${excerpt(first.response)}), so the server may be wrong; only if it means to send this, add client.read.missing for both`,
+      );
+    }
     const [meaning, field] = f === 'read' ? ['"no value"', 'missing'] : ['success', 'ok'];
     throw unexplained(
       f,

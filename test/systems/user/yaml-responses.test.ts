@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { describedSystem } from '#src/adapter/described';
+import { SuspectResponse } from '#src/adapter/mistakes';
 import { isAborted } from '#src/adapter/system';
 import { atOf, testServers } from './yaml-support.ts';
 
@@ -61,6 +62,13 @@ describe('the responses to a YAML client', () => {
 
   it('mean "no value" with a 404, by default', async () => {
     assert.equal(await (await store({})).read('k'), null);
+  });
+
+  it('may be wrong if they hold no value, although a missing key yields a 404', async () => {
+    const client = await store({});
+    await client.write('k', 1);
+    assert.deepEqual([await client.read('k'), await client.read('other')], [1, null]);
+    await assert.rejects(client.next(200).read('k'), SuspectResponse);
   });
 
   for (const rule of ['indeterminate', 'refused']) {
