@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { callOperations, processStart } from '#packages/faulty-folder/model/calls';
+import { anyCall, callOperations, processStart } from '#packages/faulty-folder/model/calls';
 import type { Node } from '../world/world.ts';
 import type { Clock } from './clock.ts';
 
@@ -22,8 +22,8 @@ function checkPattern(pattern: string, context: z.RefinementCtx): void {
   }
 }
 
-const callPattern = `(${callOperations.join('|')}) .+`;
-const callExample = `an operation (${callOperations.join(', ')}) and a file, such as "fsync wal/*.log"`;
+const callPattern = `(${anyCall}|(${callOperations.join('|')})( .+)?)`;
+const callExample = `"${anyCall}", or an operation (${callOperations.join(', ')}) and perhaps a file, such as "fsync wal/*.log"`;
 
 export const triggerSchema = z
   .strictObject({
@@ -49,7 +49,7 @@ export const triggerSchema = z
       .string()
       .regex(
         new RegExp(`^(${processStart}|${callPattern})$`, 's'),
-        `"${processStart}", or ${callExample}`,
+        `"${processStart}", ${callExample}`,
       )
       .optional()
       .describe("with `before`: the node's previous disk call"),
