@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { ruleNames } from '#checkers/invariants/leads';
 import { causeSteps } from '#reports/run/lead-cause';
 import { withKnown } from '#src/batch/hunt/known/match';
-import { pursueLead } from '#src/batch/hunt/pursue-lead';
+import { effortOf, pursueLead } from '#src/batch/hunt/pursue-lead';
 import { verdictFor } from '#src/batch/hunt/repro/evidence';
 import { continuationOf } from '#src/batch/hunt/server-continuation';
 import { failedWith, symptomsOf } from '#src/run/analyze/signature';
@@ -244,9 +244,22 @@ describe('a forced election', () => {
       ['full', 5000, 200],
       ['full', 59_000, 20],
       ['full', 999_000, 4],
+      ['short', 5000, 40],
+      ['short', 999_000, 2],
       ['brief', 5000, 1],
     ])
       assert.equal((await continued(effort, events)).length, count);
+  });
+
+  it('of a server is short for three seeds in four, and never longer once fruitless', () => {
+    const effortsOf = (isFruitless) =>
+      Array.from({ length: 64 }, (_, seed) => effortOf({ system: 'etcd', seed }, isFruitless));
+    const [fresh, fruitless] = [effortsOf(false), effortsOf(true)];
+    assert.equal(fresh.filter((effort) => effort === 'short').length, 48);
+    assert.deepEqual(
+      fresh.filter((_, seed) => fruitless[seed] !== 'brief'),
+      ['full', 'full'],
+    );
   });
 
   it('of a lead in the final phase moves to a lead that faults can follow', async () => {

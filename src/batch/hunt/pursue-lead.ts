@@ -11,24 +11,47 @@ import { explorerFor, named } from '../../run/loop/run-stepped.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Episode } from '../../system-kind/episode.ts';
+import { hasOwnIo } from '../../systems/index.ts';
 import { newSymptoms } from './known/match.ts';
 import type { Run } from './runner.ts';
 import { continuationOf, type LeadStep } from './server-continuation.ts';
 import { workMsOf } from './work.ts';
 
+type Effort = 'full' | 'short' | 'brief';
+
 /** How many continuations the lead of an episode gets, by effort. */
-const continuationCounts = { full: 240, brief: 12 };
+const continuationCounts = { full: 240, short: 240, brief: 12 };
 
 /**
  * The work of the continuations of a server's lead, by effort. It is counted in runs of the lead's
  * test if that is more, so that a large server gets several too.
  */
-const serverWork = { full: { ms: 6000, tests: 4 }, brief: { ms: 1, tests: 0 } };
+const serverWork = {
+  full: { ms: 6000, tests: 4 },
+  short: { ms: 1200, tests: 2 },
+  brief: { ms: 1, tests: 0 },
+};
+
+/**
+ * After this many tests have pursued a lead without harm, it is fruitless. A correct design may show
+ * the same lead in most tests. A server gets more, because most of its pursuits are short.
+ */
+export const pursuitsUntilFruitless = (system: string): number => (hasOwnIo(system) ? 20 : 8);
+
+/**
+ * Returns the effort for the lead of a test. Most of a server's pursuits are short: harm follows a
+ * state within a few continuations or seldom at all, and further episodes reach other states at
+ * less cost. The seed decides, so that a test finds no less alone than it did in its hunt.
+ */
+export function effortOf({ system, seed }: TestSpec, isFruitless: boolean): Effort {
+  if (isFruitless) return seed % 32 === 0 ? 'full' : 'brief';
+  return hasOwnIo(system) && seed % 4 !== 0 ? 'short' : 'full';
+}
 
 export interface PursuitOptions<Ran> {
   /** The kinds of fault that the hunt may inject. */
   readonly kinds: readonly string[];
-  readonly effort: 'full' | 'brief';
+  readonly effort: Effort;
   readonly run: (spec: TestSpec) => Promise<Ran>;
 }
 
