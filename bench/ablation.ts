@@ -1,7 +1,7 @@
 /**
  * Which fault sequence does each bug need? It runs the tests of a simulated hunt with their
  * searches, and repeats each failing test without one sequence at a time. The moves of an episode
- * count as the sequence `reactions`.
+ * count as the sequence `reactions`, and the faults of a storage episode as `storage`.
  *
  *     node bench/ablation.ts ADAPTER [BUG...] [--tests 50] [--failures 3] [--seed 1] [--only NAMES]
  *
@@ -61,8 +61,9 @@ async function subjectOf(file: string): Promise<HuntSubject> {
 const sequencesIn = ({ schedule }: TestSpec): string[] =>
   schedule.flatMap(({ sequence }) => sequence ?? []);
 
+/** A run that is idle, because no write succeeded, has not failed either. */
 const passes = async (spec: TestSpec): Promise<boolean> =>
-  (await runSimulated(spec).catch(inconclusive)).verdict.kind === 'passed';
+  ['passed', 'idle'].includes((await runSimulated(spec).catch(inconclusive)).verdict.kind);
 
 /** Only the last that is needed: removing an earlier one also changes the timing of the others. */
 async function neededBy(spec: TestSpec): Promise<string> {

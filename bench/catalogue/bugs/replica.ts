@@ -44,8 +44,10 @@ function built(): string {
     copyFileSync(join(fixture, file), join(folder, file));
   if (!existsSync(binary)) {
     console.error(`building ${binary}`);
-    execFileSync('g++', ['-std=c++23', '-w', '-static', source, '-o', `${binary}.new`]);
-    renameSync(`${binary}.new`, binary);
+    // Another benchmark may be building it too.
+    const temporary = `${binary}.${process.pid}`;
+    execFileSync('g++', ['-std=c++23', '-w', '-static', source, '-o', temporary]);
+    renameSync(temporary, binary);
   }
   return folder;
 }
