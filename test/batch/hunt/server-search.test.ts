@@ -14,6 +14,8 @@ const adapter = { name: system, command: () => ['kv'], connect: () => ({}), lead
 const subject = { system, workload: 'register' };
 const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
 
+const isStorage = ({ schedule }) => schedule.some(({ sequence }) => sequence === 'storage');
+
 describe("a server's search", () => {
   before(() => {
     addSystem(adapter, `${system}.ts`);
@@ -24,7 +26,7 @@ describe("a server's search", () => {
       const all = seeds.map((seed) => episodesOf(subject, seed));
       assert.deepEqual(
         all.map(({ length }) => length),
-        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 8 : 0)),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 9 : 0)),
       );
       const episodes = all.flat();
       assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
@@ -41,13 +43,34 @@ describe("a server's search", () => {
     });
 
     it('of which most are small, and about half have only reactions', () => {
-      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed));
+      const all = seeds.flatMap((seed) => episodesOf(subject, seed));
+      const episodes = all.filter((spec) => !isStorage(spec));
       const share = (holds) => episodes.filter(holds).length / episodes.length;
       assert.ok(share(({ nodes }) => nodes === 3) > 0.5);
       const reactive = share(({ schedule }) =>
         schedule.every(({ sequence = 'reactions' }) => sequence === 'reactions'),
       );
       assert.ok(reactive > 0.35 && reactive < 0.65, String(reactive));
+    });
+
+    it('of which a third interrupt writes, and end with a crash of all nodes', () => {
+      for (const fixed of [
+        {},
+        { time: 1 },
+        { time: 30, nodes: 1 },
+        { nemesis: ['partition', 'kill'] },
+      ]) {
+        const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
+        const episodes = all.filter(isStorage);
+        assert.equal(3 * episodes.length, all.length);
+        for (const { schedule, time } of episodes) {
+          const { at, fault, target } = schedule.at(-1);
+          assert.deepEqual([at + 1, target], [Math.round(1000 * (fixed.time ?? time)), 'all']);
+          assert.equal(fault.kind, fixed.nemesis ? 'kill' : 'power-loss');
+        }
+      }
+      const storage = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isStorage);
+      assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === 'any')));
     });
 
     it('with membership changes at a deposed leader, in the search of any election test', () => {

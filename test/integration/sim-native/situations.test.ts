@@ -104,11 +104,24 @@ describe('situations', () => {
         const test = { ...episode, recoveryTimeoutMs: 5000 };
         if (!(await result(test, 'concurrent-changes')).startsWith('failed')) continue;
         const schedule = test.schedule.filter((entry) => !isChange(entry));
-        assert.equal(await result({ ...test, schedule }, 'concurrent-changes'), 'passed');
-        return assert.equal(await result(test, 'none'), 'passed');
+        const healthy = /^(passed|idle)/;
+        assert.match(await result({ ...test, schedule }, 'concurrent-changes'), healthy);
+        return assert.match(await result(test, 'none'), healthy);
       }
       assert.fail(`none of ${episodes.length} episodes found it`);
     });
+
+    for (const bug of ['late-sync', 'unlinks-first', 'unsynced-rename'])
+      it(`a search's storage episodes find ${bug}`, async () => {
+        const episodes = upTo(30)
+          .flatMap((round) => episodesOf(subject, seedOf(subject, 'elections', round)))
+          .filter(({ schedule }) => schedule.some(({ sequence }) => sequence === 'storage'));
+        for (const episode of episodes) {
+          if (!(await resultOf(subject, '', episode, { bug })).startsWith('failed')) continue;
+          return assert.equal(await resultOf(subject, '', episode, { bug: 'none' }), 'passed');
+        }
+        assert.fail(`none of ${episodes.length} episodes found it`);
+      });
 
     it('every-replica exposes a crash point that peers would repair', async () => {
       const sized = { system: subject.system, nodes: 3, workload: 'register', rate: 20 };

@@ -11,7 +11,7 @@ import type { FaultSpec, Schedule, ScheduleEntry } from '#nemesis/schedule/sched
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { crash, hold, isolate, noClients } from './faults.ts';
+import { crash, hold, isolate, minorityCut, noClients } from './faults.ts';
 import { between } from './sampling.ts';
 import { type Anchor, afterwards, type Placement, sequence } from './sequence.ts';
 import { allowedOf, canCrash, type FaultSpace, has, triggerOf } from './space.ts';
@@ -57,15 +57,11 @@ function leadershipMs(random: Random, { t, hopMs = 1 }: FaultSpace): number {
  */
 const styleOf = (random: Random) => pick(random, ['drop', 'hold', 'hold']);
 
-/**
- * Draws a fault that ends a leadership. With the shape `halves`, the leader keeps replicating to a
- * minority.
- */
+/** Draws a fault that ends a leadership. */
 function deposition(random: Random, space: FaultSpace, style = styleOf(random)): FaultSpec {
-  const cut = { ...isolate, style };
-  const others = [crash(random), { kind: 'pause' }, { ...cut, direction: 'out' }];
+  const others = [crash(random), { kind: 'pause' }, { ...isolate, style, direction: 'out' }];
   if (random.below(6) === 0) return pick(random, allowedOf(others, space));
-  return space.nodes.length > 3 && random.below(4) > 0 ? { ...cut, shape: 'halves' } : cut;
+  return minorityCut(random, space.nodes, style);
 }
 
 /**

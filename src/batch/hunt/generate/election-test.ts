@@ -35,6 +35,7 @@ import {
   type FaultSpace,
   faultSpaceOf,
 } from './space.ts';
+import { storageFaults } from './storage-episode.ts';
 
 // Durations and rates in this file are in election timeouts, unless their name has a unit.
 
@@ -196,7 +197,8 @@ function onlyReactions(random: Random, space: FaultSpace, layout: Layout): Fault
   return { entries: reactions(random, space, { pairs, endMs, hasOperations }), endMs };
 }
 
-function scheduleOf(random: Random, given: FaultSpace, layout: Layout) {
+/** Draws the sequences and reactions of a test, over slow links. */
+function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faults {
   const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
   const isReactive = layout.isEpisode && random.below(2) === 0;
   // Half of the operation tests have no crashes, because a restart would clear what an interrupted
@@ -209,7 +211,7 @@ function scheduleOf(random: Random, given: FaultSpace, layout: Layout) {
   const { entries, endMs } = (isReactive ? onlyReactions : sequencesOf)(random, space, layout);
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
   const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
-  return { schedule: inTimeOrder(compose([slow, ...entries], space, endMs)), time: endMs / 1000 };
+  return { entries: compose([slow, ...entries], space, endMs), endMs };
 }
 
 /**
@@ -218,20 +220,25 @@ function scheduleOf(random: Random, given: FaultSpace, layout: Layout) {
  */
 export const clientsPerNode = (subject: HuntSubject): number => (hasLightClients(subject) ? 4 : 2);
 
-function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random) {
+function loadOf(spec: TestSpec, { subject, test }: Plan, t: number, random: Random) {
+  // A storage episode needs writes that last until the final reads.
+  const isStorage = test.episode === 'storage';
   const hasFixedTimeout =
     (subject.opTimeoutMs ?? subject.regions ?? defaultsOf(subject)?.opTimeoutMs) !== undefined;
   const opTimeoutMs = hasFixedTimeout
     ? spec.opTimeoutMs
     : Math.max(minRequestTimeoutMs, Math.ceil(requestTimeout * t));
   const rate = Math.max((1000 * pick(random, rates)) / t, minOperations / spec.time);
-  const keys = { activeKeys: pick(random, activeKeys), operationsPerKey: 150 };
+  const keys = {
+    activeKeys: pick(random, activeKeys.slice(isStorage ? -2 : 0)),
+    operationsPerKey: 150,
+  };
   return {
     ...(traitsOf(spec).hasRegisters && {
       workloadOptions: {
         ...spec.workloadOptions,
         ...keys,
-        ...('readShare' in spec.workloadOptions && { readShare: 0.5 }),
+        ...('readShare' in spec.workloadOptions && { readShare: isStorage ? 0.2 : 0.5 }),
         ...fixedOptions(subject, spec),
       },
     }),
@@ -294,11 +301,16 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
   const fixedMs = seconds && Math.floor(seconds * 1000);
   const hasOperations = name === 'operations' && spec.nodes > 2;
   const isShort = allows(space, 'maintenance') || hasOperations;
-  const layout = { fixedMs, hasOperations, isEpisode: plan.test.isEpisode === true, isShort };
-  const planned = { ...spec, ...scheduleOf(random, space, layout) };
+  const { episode } = plan.test;
+  const layout = { fixedMs, hasOperations, isEpisode: episode !== undefined, isShort };
+  const { entries, endMs } =
+    episode === 'storage'
+      ? storageFaults(random, space, fixedMs, maxDurationMs)
+      : protocolFaults(random, space, layout);
+  const planned = { ...spec, schedule: inTimeOrder(entries), time: endMs / 1000 };
   return {
     ...planned,
-    ...loadOf(planned, subject, space.t, random),
+    ...loadOf(planned, plan, space.t, random),
     ...(spec.sim && { sim: simulationOf({ ...spec, sim: spec.sim }, subject, space.t, random) }),
     oddValues: subject.oddValues === true,
     focus: name,

@@ -23,6 +23,21 @@ export const isolate: FaultSpec = {
 export const hold: FaultSpec = { ...isolate, style: 'hold' };
 /** A partition that resets connections, so that the nodes notice it at once. */
 export const refuse: FaultSpec = { ...isolate, style: 'refuse' };
+
+/**
+ * Draws a partition that leaves its target in a minority. With the shape `halves`, a leader keeps
+ * replicating to that minority.
+ */
+export const minorityCut = (
+  random: Random,
+  nodes: readonly string[],
+  style: string,
+): FaultSpec => ({
+  ...isolate,
+  style,
+  ...(nodes.length > 3 && random.below(4) > 0 && { shape: 'halves' }),
+});
+
 export const noClients: FaultSpec = { kind: 'client-cut' };
 export const membership = (change: string): FaultSpec => ({ kind: 'membership', change });
 

@@ -9,7 +9,7 @@ import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { campaignOf } from './election-sequences.ts';
-import { blackout, crash, hold, isolate, membership } from './faults.ts';
+import { blackout, crash, hold, isolate, membership, minorityCut } from './faults.ts';
 import { departures } from './operation-sequences.ts';
 import { between, upTo } from './sampling.ts';
 import { type Anchor, afterwards } from './sequence.ts';
@@ -21,13 +21,13 @@ type Move = (random: Random, anchor: Anchor, space: FaultSpace) => ScheduleEntry
  * What a move may follow: a write or any call to the disk, a protocol event, the first message of a
  * shape, or only the time.
  */
-export type Occasion = 'write' | 'disk' | 'event' | 'message' | 'time';
+export type TriggerKind = 'write' | 'disk' | 'event' | 'message' | 'time';
 
 /**
- * The occasions of each kind of move, repeated as weights. A crash matters most while a write is
+ * The triggers of each kind of move, repeated as weights. A crash matters most while a write is
  * not yet durable, and a partition during an exchange. An operation needs only a leader.
  */
-const occasions = {
+const triggerKinds = {
   crash: ['write', 'disk', 'event', 'message'],
   partition: ['event', 'message', 'message', 'write', 'time'],
   operation: ['time', 'time', 'event'],
@@ -50,9 +50,8 @@ const cutOff: Move = (random, anchor, { t, nodes }) => {
 };
 
 /** The leader is left in a minority until a successor has had time to serve. */
-const depose: Move = (random, anchor, { t, nodes }) => {
-  const shape = nodes.length > 3 && random.below(3) > 0 ? 'halves' : 'isolate';
-  const fault = { ...isolate, shape, style: pick(random, ['drop', 'hold']) };
+export const depose: Move = (random, anchor, { t, nodes }) => {
+  const fault = minorityCut(random, nodes, pick(random, ['drop', 'hold']));
   return [{ ...anchor, target: 'leader', for: between(random, 2.5 * t, 4 * t), fault }];
 };
 
@@ -99,15 +98,15 @@ const change: Move = (random, anchor, space) => {
 };
 
 /**
- * Draws a move and its occasion. Only an operation test changes the members, because that rules out
+ * Draws a move and the kind of its trigger. Only an operation test changes the members, because that rules out
  * the final check `survivors`.
  */
 export function chooseMove(
   random: Random,
   space: FaultSpace,
   hasOperations: boolean,
-): { readonly move: Move; readonly occasion: Occasion } {
-  const [move, kind] = weighted<readonly [Move, keyof typeof occasions]>(random, [
+): { readonly move: Move; readonly trigger: TriggerKind } {
+  const [move, kind] = weighted<readonly [Move, keyof typeof triggerKinds]>(random, [
     [[restart, 'crash'], canCrash(space) ? 4 : 0],
     [[recover, 'crash'], canCrash(space) ? 1 : 0],
     [[cutOff, 'partition'], 3],
@@ -116,5 +115,5 @@ export function chooseMove(
     [[transfer, 'operation'], allows(space, 'transfer') ? (hasOperations ? 5 : 2) : 0],
     [[change, 'operation'], hasOperations && allows(space, 'membership') ? 8 : 0],
   ]);
-  return { move, occasion: pick<Occasion>(random, occasions[kind]) };
+  return { move, trigger: pick<TriggerKind>(random, triggerKinds[kind]) };
 }

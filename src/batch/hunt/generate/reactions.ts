@@ -9,24 +9,24 @@ import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { isolate } from './faults.ts';
-import { chooseMove, type Occasion } from './moves.ts';
+import { chooseMove, type TriggerKind } from './moves.ts';
 import { between, upTo } from './sampling.ts';
 import type { FaultSpace } from './space.ts';
 
 /**
- * Draws the step of an occasion. It is undefined for a move at a random time, and if the system
+ * Draws a trigger of this kind. It is undefined for a move at a random time, and if the system
  * shows no such step. The first message of a shape marks a rare exchange, such as that of a
  * snapshot.
  */
-function chooseStep(random: Random, occasion: Occasion, { triggers }: FaultSpace) {
-  const steps: Record<Occasion, readonly Trigger[]> = {
+function chooseStep(random: Random, trigger: TriggerKind, { triggers }: FaultSpace) {
+  const steps: Record<TriggerKind, readonly Trigger[]> = {
     write: triggers.filter(({ disk }) => disk === 'write'),
     disk: triggers.filter(({ disk }) => disk !== undefined),
     event: triggers.filter(({ event }) => event !== undefined),
     message: [1, 1, 2, 3].map((count) => ({ message: 'new', count })),
     time: [],
   };
-  return steps[occasion].length > 0 ? pick(random, steps[occasion]) : undefined;
+  return steps[trigger].length > 0 ? pick(random, steps[trigger]) : undefined;
 }
 
 /**
@@ -53,8 +53,8 @@ export function reactions(
 ): Schedule {
   const { hopMs = 1 } = space;
   return upTo(pairs).flatMap(() => {
-    const { move, occasion } = chooseMove(random, space, hasOperations);
-    const step = chooseStep(random, occasion, space);
+    const { move, trigger } = chooseMove(random, space, hasOperations);
+    const step = chooseStep(random, trigger, space);
     const node = step ? triggerTarget : 'one';
     const target = pick(random, [node, node, 'leader']);
     const delay = pick(random, [0, 0, 1, between(random, 1, 4 * hopMs)]);

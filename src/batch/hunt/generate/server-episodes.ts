@@ -1,7 +1,8 @@
 /**
- * Generates the episodes that a seed searches before an election or operation test of a server. An
- * episode is a short test of either kind, with reactions to the nodes' steps. It omits what makes
- * those tests costly: the dimensions of `oneIn`, and all final checks but `survivors`.
+ * Generates the episodes that a seed searches before an election or operation test of a server. A
+ * protocol episode is a short test of either kind, with reactions to the nodes' steps, and a
+ * storage episode interrupts their writes. Both omit what makes those tests costly: the dimensions
+ * of `oneIn`, and all final checks but `survivors`.
  */
 
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -10,6 +11,7 @@ import { hasOwnIo } from '../../../systems/index.ts';
 import { hasOwnAdapter } from '../situations/needs.ts';
 import { isElectionLayout, type TestSettings } from '../situations/situation.ts';
 import type { ProbedSubject } from '../subject.ts';
+import { crashKinds } from './faults.ts';
 import { withFinalChecks } from './final-checks.ts';
 import { huntPlanOf, type Plan, planOf } from './plan.ts';
 import { scheduledTest } from './program.ts';
@@ -19,7 +21,10 @@ import { upTo } from './sampling.ts';
  * An episode costs about a quarter of a test. Per simulated event, it finds as many protocol bugs
  * as an election test does, and about three times as many as the tests of other situations.
  */
-const episodesPerSeed = 8;
+const protocolEpisodes = 6;
+
+/** These reach most bugs of storage code long before a hunt has tested each situation. */
+const storageEpisodes = 3;
 
 /**
  * The cluster sizes, in turn. Most are small, because fewer nodes cost less and disagree sooner. An
@@ -44,21 +49,39 @@ const layouts = ['elections', 'operations', 'elections', 'elections', 'operation
 /** An episode has too few updates to reach most limits, so only one in this many varies them. */
 const variedLimitsOneIn = 3;
 
-function episodeOf(plan: Plan, turn: number, seed: number): TestSpec {
+function episodeOf(plan: Plan, turn: number, settings: TestSettings, seed: number): TestSpec {
+  const test = { ...plan.test, ...settings, finalChecks: { survivors: 1 } };
+  const episode = { ...plan, turn, test, has: () => false };
+  return withFinalChecks(scheduledTest(episode, seed), episode);
+}
+
+function protocolEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   const size = sizes[turn % sizes.length] ?? 'replicated';
   const isEven = size === 'even' && plan.required.includes('even-cluster');
   const layout = layouts[turn % layouts.length] ?? plan.name;
   const name = plan.required.includes(layout) ? layout : plan.name;
-  const test: TestSettings = {
-    ...plan.test,
+  const settings: TestSettings = {
+    episode: 'protocol',
     size: size === 'even' && !isEven ? 'replicated' : size,
     ...(turn % variedLimitsOneIn > 0 && { limits: 'lowest' }),
-    isEpisode: true,
-    finalChecks: { survivors: 1 },
   };
-  const episode = { ...plan, name, turn, test, has: () => false };
-  const spec = withFinalChecks(scheduledTest(episode, seed), episode);
+  const spec = episodeOf({ ...plan, name }, turn, settings, seed);
   return isEven ? { ...spec, focus: 'even-cluster' } : spec;
+}
+
+/**
+ * Half of the storage episodes keep the default limits, because a compaction replaces a damaged
+ * file. Half have the disk profile that shows a missing sync of a directory.
+ */
+function storageEpisode(plan: Plan, turn: number, seed: number): TestSpec {
+  const isPosix = turn % 4 < 2 && plan.required.includes('directory-sync');
+  const settings: TestSettings = {
+    episode: 'storage',
+    size: 'replicated',
+    limits: turn % 2 === 0 ? 'lowest' : 'default',
+    ...(isPosix && { diskProfile: 'posix' }),
+  };
+  return episodeOf(plan, turn, settings, seed);
 }
 
 /**
@@ -70,7 +93,15 @@ export function episodesOf(subject: ProbedSubject, seed: number): TestSpec[] {
   if (!hasOwnIo(system) || hasCostlyStart || hasCostlyClients) return [];
   if (!hasOwnAdapter(huntPlanOf(subject, 'sim'))) return [];
   const plan = planOf(subject, 'sim', seed);
-  return upTo(isElectionLayout(plan.name) ? episodesPerSeed : 0).map((i) =>
-    episodeOf(plan, plan.turn * episodesPerSeed + i, mixName(seed, `episode/${i}`) >>> 1),
+  if (!isElectionLayout(plan.name)) return [];
+  const drawn = (name: string, count: number, episode: typeof storageEpisode): TestSpec[] =>
+    upTo(count).map((i) =>
+      episode(plan, plan.turn * count + i, mixName(seed, `${name}/${i}`) >>> 1),
+    );
+  const canCrash = crashKinds.some(({ kind }) => plan.kinds.includes(kind));
+  const storage = drawn('storage', canCrash ? storageEpisodes : 0, storageEpisode);
+  // A storage episode follows the first protocol episode, and then every second one.
+  return drawn('episode', protocolEpisodes, protocolEpisode).flatMap((one, i) =>
+    [one, storage[i / 2] ?? []].flat(),
   );
 }

@@ -61,9 +61,10 @@ export interface TestSettings {
   readonly operations?: number;
   readonly bytes?: number;
   /**
-   * Whether the test is an episode of a server's search, which is shorter than an election test.
+   * Set for an episode of a server's search, which is shorter than an election test. Its faults aim
+   * at the protocol or at the nodes' storage.
    */
-  readonly isEpisode?: true;
+  readonly episode?: 'protocol' | 'storage';
   /** The disk profile, unless the user has chosen one. */
   readonly diskProfile?: DiskProfile;
   /**

@@ -1,0 +1,168 @@
+/**
+ * The faults of a storage episode, which searches for bugs in what a server writes and recovers.
+ * Peers and later writes soon repair or hide what one node has lost. So each round interrupts the
+ * writes of every node, and in the end all nodes must recover from their disks at once.
+ *
+ * `t` is the election timeout in ms.
+ */
+
+import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Trigger } from '#nemesis/schedule/trigger';
+import { pick, type Random } from '#packages/core/random/random';
+import { weighted } from '#packages/core/random/weighted';
+import { anyCall } from '#packages/faulty-folder/model/calls';
+import { compose } from './compose.ts';
+import { crash, isolate, powerLoss, tornWrite } from './faults.ts';
+import { depose } from './moves.ts';
+import { between, upTo } from './sampling.ts';
+import { endOf } from './sequence.ts';
+import { allows, canIsolate, type FaultSpace } from './space.ts';
+
+interface Storage extends FaultSpace {
+  /** The time in ms that a sync takes, by node. */
+  readonly syncMs: ReadonlyMap<string, number>;
+}
+
+/** Draws faults that begin at `at`. */
+type Draw = (random: Random, at: number, space: Storage) => Schedule;
+
+const nothing: Draw = () => [];
+
+/** Draws a moment between a node's next write and the end of its sync. */
+const duringSync = (random: Random, node: string, { syncMs }: Storage): Trigger => ({
+  disk: 'write',
+  node,
+  delay: between(random, 1, syncMs.get(node) ?? 1),
+});
+
+/** The longest time before an outage for which a follower lags, in election timeouts. */
+const maxLag = 1.5;
+
+/**
+ * All nodes lose power at `at` or at the trigger, mostly while a follower lags. The last writes then
+ * have a bare quorum, so a single node that loses them completes a majority without them.
+ */
+function outage(random: Random, at: number, space: Storage, on?: Trigger): Schedule {
+  const { t } = space;
+  const from = Math.max(0, at - between(random, t / 2, maxLag * t));
+  const lag = { at: from, for: at - from + t / 2, fault: isolate, target: 'follower' };
+  return [
+    ...(canIsolate(space) && random.below(6) > 0 ? [lag] : []),
+    { at, ...(on && { on }), for: 1, fault: powerLoss(random), target: 'all' },
+  ];
+}
+
+/** The outage awaits the slowest disk, whose node may have acknowledged what it is still syncing. */
+const outageInSync: Draw = (random, at, space) => {
+  const slowest = Math.max(...space.syncMs.values());
+  const node = pick(
+    random,
+    space.nodes.filter((one) => space.syncMs.get(one) === slowest),
+  );
+  return outage(random, at + space.t, space, duringSync(random, node, space));
+};
+
+const deposition: Draw = (random, at, space) => depose(random, { at, target: 'leader' }, space);
+
+/**
+ * The moments at which an update of several calls is incomplete: a file is empty or gone, or its
+ * replacement is not yet in place or not yet durable.
+ */
+const gaps: readonly Trigger[] = [
+  ...['create', 'truncate', 'truncate', 'remove', 'rename'].map((after) => ({
+    after,
+    before: anyCall,
+  })),
+  { before: 'rename' },
+];
+
+/** Each node crashes at its next gap of a kind. In half of the draws, all have the same kind. */
+const crashesInGaps: Draw = (random, at, { nodes }) => {
+  const common = random.below(2) === 0 ? pick(random, gaps) : undefined;
+  return nodes.map((node) => {
+    const on = { ...(common ?? pick(random, gaps)), node };
+    return { at, on, for: 1, fault: crash(random), target: node };
+  });
+};
+
+/** A node has several torn writes, because only one in four leaves a part of a small record. */
+const tornWrites: Draw = (random, at, space) => {
+  const node = pick(random, space.nodes);
+  return upTo(5).map((i) => {
+    const on = duringSync(random, node, space);
+    return { at: at + Math.ceil((i * space.t) / 2), on, for: 1, fault: tornWrite, target: node };
+  });
+};
+
+/** A server may stop after a disk error until it restarts, so only one node gets any. */
+const fullDisk: Draw = (random, at, { t, nodes }) => {
+  const fault = { kind: 'disk', mode: 'error', code: 'ENOSPC', once: random.below(2) === 0 };
+  return [{ at, for: t, fault, target: pick(random, nodes) }];
+};
+
+/**
+ * Draws a round. A deposition or an outage makes nodes write what they seldom do: votes,
+ * truncations, snapshots and the repairs of a recovery. The interruptions wait for the writes from
+ * its start, or for those after its end.
+ */
+const round: Draw = (random, at, space) => {
+  const disturbance = weighted(random, [
+    [deposition, canIsolate(space) && !space.isLeaderless ? 3 : 0],
+    [outageInSync, 2],
+    [nothing, 1],
+  ])(random, at, space);
+  const last = disturbance.at(-1);
+  const endAt = last ? last.at + last.for - 1 : at;
+  const interruptions = weighted(random, [
+    [crashesInGaps, 4],
+    [tornWrites, allows(space, 'power-loss') ? 2 : 0],
+    [fullDisk, allows(space, 'disk') ? 1 : 0],
+    [nothing, 1],
+  ])(random, pick(random, [at, endAt]), space);
+  return [...disturbance, ...interruptions];
+};
+
+/**
+ * The durations of a sync to choose from, in election timeouts. Each node draws its own, so that a
+ * client may get its response while one is still syncing.
+ */
+const syncDurations = [1 / 60, 1 / 25, 1 / 8];
+
+/** A single round would not repay the start of its cluster. */
+const rounds = 2;
+
+/** The election timeouts after a round, in which the cluster elects a leader and serves. */
+const pause = 2;
+
+/**
+ * Draws the faults of a storage episode, and the time at which its workload ends: at `fixedMs`, or
+ * else after the rounds that fit into `maxMs`.
+ */
+export function storageFaults(
+  random: Random,
+  given: FaultSpace,
+  fixedMs: number | undefined,
+  maxMs: number,
+): { readonly entries: Schedule; readonly endMs: number } {
+  const { t, nodes } = given;
+  const drawSyncMs = (): number => Math.ceil(t * pick(random, syncDurations));
+  const syncMs = new Map(nodes.map((node) => [node, allows(given, 'disk') ? drawSyncMs() : 1]));
+  const space = { ...given, syncMs };
+  const lastMs = Math.ceil(maxLag * t);
+  const entries: ScheduleEntry[] = [];
+  let at = between(random, t / 2, t);
+  for (let left = fixedMs ? Infinity : rounds; left > 0; left -= 1) {
+    const drawn = round(random, at, space);
+    const nextAt = Math.max(at, endOf(drawn)) + pause * t;
+    if (nextAt + lastMs > (fixedMs ?? maxMs)) break;
+    entries.push(...drawn);
+    at = nextAt;
+  }
+  const endMs = fixedMs ?? at + lastMs;
+  entries.push(...outage(random, endMs - 1, space));
+  const slowDisks = [...syncMs].map(([target, fsyncMs]) => {
+    return { at: 0, for: endMs, fault: { kind: 'disk', mode: 'slow', fsyncMs }, target };
+  });
+  const labelled = entries.map((entry) => ({ ...entry, sequence: 'storage' }));
+  return { entries: compose([...slowDisks, ...labelled], space, endMs), endMs };
+}
