@@ -33,8 +33,8 @@ const serverWork = {
 };
 
 /**
- * After this many tests have pursued a lead without harm, it is fruitless. A correct design may show
- * the same lead in most tests. A server gets more, because most of its pursuits are short.
+ * After this many tests have pursued a lead without harm, it is fruitless. A correct design may
+ * show the same lead in most tests. A server gets more, because most of its pursuits are short.
  */
 export const pursuitsUntilFruitless = (system: string): number => (hasOwnIo(system) ? 20 : 8);
 

@@ -98,8 +98,8 @@ const change: Move = (random, anchor, space) => {
 };
 
 /**
- * Draws a move and the kind of its trigger. Only an operation test changes the members, because that rules out
- * the final check `survivors`.
+ * Draws a move and the kind of its trigger. Only an operation test changes the members, because
+ * that rules out the final check `survivors`.
  */
 export function chooseMove(
   random: Random,

@@ -23,7 +23,7 @@ import { upTo } from './sampling.ts';
  */
 const protocolEpisodes = 6;
 
-/** These reach most bugs of storage code long before a hunt has tested each situation. */
+/** A short hunt reaches few of the situations and crash points that test a server's storage. */
 const storageEpisodes = 3;
 
 /**

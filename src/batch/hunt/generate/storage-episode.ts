@@ -1,7 +1,7 @@
 /**
  * The faults of a storage episode, which searches for bugs in what a server writes and recovers.
- * Peers and later writes soon repair or hide what one node has lost. So each round interrupts the
- * writes of every node, and in the end all nodes must recover from their disks at once.
+ * Peers and later writes soon repair or hide what one node has lost. So its rounds interrupt the
+ * nodes' writes, and in the end all nodes must recover from their disks at once.
  *
  * `t` is the election timeout in ms.
  */
@@ -39,8 +39,8 @@ const duringSync = (random: Random, node: string, { syncMs }: Storage): Trigger 
 const maxLag = 1.5;
 
 /**
- * All nodes lose power at `at` or at the trigger, mostly while a follower lags. The last writes then
- * have a bare quorum, so a single node that loses them completes a majority without them.
+ * All nodes lose power at `at` or at the trigger, mostly while a follower lags. The last writes
+ * then have a bare quorum, so a single node that loses them completes a majority without them.
  */
 function outage(random: Random, at: number, space: Storage, on?: Trigger): Schedule {
   const { t } = space;
@@ -52,7 +52,7 @@ function outage(random: Random, at: number, space: Storage, on?: Trigger): Sched
   ];
 }
 
-/** The outage awaits the slowest disk, whose node may have acknowledged what it is still syncing. */
+/** The outage awaits the slowest disk, whose node may acknowledge what it is still syncing. */
 const outageInSync: Draw = (random, at, space) => {
   const slowest = Math.max(...space.syncMs.values());
   const node = pick(
