@@ -15,6 +15,7 @@ import { singleDecreeBugs } from './bugs/single-decree.ts';
 import { smallRaftBugs } from './bugs/small-raft.ts';
 import { situationBugs } from './bugs/small-raft-situations.ts';
 import { storeBugs } from './bugs/stores.ts';
+import { tinyraftBugs } from './bugs/tinyraft-bugs.ts';
 import { heldOutBugs } from './held-out/bugs.ts';
 import { heldOutServerBugs } from './held-out/servers.ts';
 
@@ -33,6 +34,7 @@ export const catalogue: readonly Bug[] = [
   ...storeBugs,
   ...plantedServerBugs,
   ...serverMutants,
+  ...tinyraftBugs,
   ...heldOutServerBugs,
 ];
 
