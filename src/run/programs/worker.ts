@@ -55,12 +55,15 @@ const nodeFlags = [
  * These slow down the start. In particular, most V8 flags invalidate the code cache of Node's own
  * modules.
  */
-const longLivedFlags = [
+export const longLivedFlags: readonly string[] = [
   // Pauses do not matter in virtual time, and one full collection costs a fraction of an
   // incremental one.
   '--no-incremental-marking',
-  // Checkpoints fork the worker, and a fork has only one thread.
-  ...(process.platform === 'linux' ? ['--single-threaded', '--wasm-sync-tier-up'] : []),
+  // Checkpoints fork the worker, and a fork has only one thread. V8's scavenger still signals the
+  // thread pool. If that had several waiters, glibc would wait forever for one that the fork lacks.
+  ...(process.platform === 'linux'
+    ? ['--single-threaded', '--wasm-sync-tier-up', '--v8-pool-size=1']
+    : []),
   // Each switch to a native program evicts TLB entries, and Node's code then needs far fewer.
   ...(process.platform === 'linux' && process.arch === 'x64' ? ['--use-largepages=silent'] : []),
 ];
