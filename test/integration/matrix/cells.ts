@@ -56,7 +56,9 @@ async function compare(cell: Cell, world: World): Promise<void> {
   const isRouted = cell.way.kind === 'maelstrom';
   const entry = comparedUnder[cell.way.kind];
   if (entry) correct.schedule(entry);
-  const size = `${sizeOf(cell.way, world)} --rounds 1 --time 3${entry ? ' --schedule s.json' : ''}`;
+  // A real Maelstrom workload begins before the first election, which a busy machine delays.
+  const seconds = isRouted && world === 'real' ? 7 : 3;
+  const size = `${sizeOf(cell.way, world)} --rounds 1 --time ${seconds}${entry ? ' --schedule s.json' : ''}`;
   const line = `compare ${correct.compared} ${twin.compared} --world ${world} ${size}`;
   const output = await correct.dissent(line, 1);
   const runs = globSync(join(correct.cwd, 'store/compare-*/2*/runs/round-*/2*/results.json')).map(
