@@ -78,6 +78,7 @@ export const modelledOptions = {
     'statusMs',
     'maxPollMs',
     'minimalFinalPhase',
+    'skipsLeftoverCheck',
     'clientRestartMs',
   ],
   'stepped nodes': ofSteppedNodes,

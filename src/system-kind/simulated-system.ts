@@ -33,6 +33,7 @@ export interface SimulatedContext
   readonly print: ((what: string, text: string) => void) | undefined;
   /** Whether `events.leader` replaces `leads` in finding the leader. */
   readonly followsEvents: boolean;
+  readonly skipsLeftoverCheck?: boolean | undefined;
   /** It must not start timers or I/O: it may run in an event of a node. */
   readonly onEvent?: (event: LogEvent) => void;
   /** For a program that need not log what it does: gets its effects and message types, in words. */

@@ -139,7 +139,7 @@ function targetOf(
 function openSession(
   target: ReturnType<typeof targetOf>,
   launcher: Launcher,
-  { simulation, workload }: SimulatedContext,
+  { simulation, workload, skipsLeftoverCheck }: SimulatedContext,
 ): Promise<Session> {
   const { clientProgram } = target.system;
   const open = <Request>(sessionOn: (on: Target) => Promise<AdapterSession<Request>>) =>
@@ -150,8 +150,8 @@ function openSession(
   return open(async (on) => {
     const session = await keyValueSession(on);
     // Only real files outlive a simulation. Other runs skip the check, which takes virtual time.
-    if (simulation.hasOpenedRealFile || simulation.hostFiles.size > 0)
-      await refuseLeftoverData(on, session);
+    const hasRealFiles = simulation.hasOpenedRealFile || simulation.hostFiles.size > 0;
+    if (hasRealFiles && !skipsLeftoverCheck) await refuseLeftoverData(on, session);
     return session;
   });
 }

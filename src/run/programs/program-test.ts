@@ -186,6 +186,7 @@ export class ProgramTest {
       maxPollMs: spec.sim?.maxPollMs,
       inferred: spec.inferred,
       followsEvents: spec.sim?.followsEvents === true,
+      skipsLeftoverCheck: spec.sim?.skipsLeftoverCheck,
       onEvent: (event) => this.#onProtocolEvent(event),
       onActivity: this.points && ((node, what) => this.#onActivity(node, what)),
       onSuspectResponse: (what) => remarkUnexplained(this.#control, what),

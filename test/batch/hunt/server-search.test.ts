@@ -44,7 +44,7 @@ describe("a server's search", () => {
 
     it('of which most are small, and about half have only reactions', () => {
       const all = seeds.flatMap((seed) => episodesOf(subject, seed));
-      const episodes = all.filter((spec) => !isStorage(spec));
+      const episodes = all.filter((spec) => spec.sentinel && !isStorage(spec));
       const share = (holds) => episodes.filter(holds).length / episodes.length;
       assert.ok(share(({ nodes }) => nodes === 3) > 0.5);
       const reactive = share(({ schedule }) =>
@@ -71,6 +71,17 @@ describe("a server's search", () => {
       }
       const storage = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isStorage);
       assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === 'any')));
+    });
+
+    it('of which one in each search has no request before its first fault', () => {
+      const searches = seeds
+        .map((seed) => episodesOf(subject, seed))
+        .filter(({ length }) => length);
+      for (const episodes of searches) {
+        const [empty, ...others] = episodes.filter(({ sentinel }) => !sentinel);
+        assert.deepEqual([empty.sim.skipsLeftoverCheck, others], [true, []]);
+        assert.ok(empty.schedule.some(({ at, target }) => at === 0 && target === 'leader'));
+      }
     });
 
     it('with membership changes at a deposed leader, in the search of any election test', () => {

@@ -56,6 +56,7 @@ const checks = [
   'minimalFinalPhase',
   'network.lateDuplicates',
   'shortFinalPhase',
+  'skipsLeftoverCheck',
   'startDate',
   'stepLoop',
   'stopsAtAnomaly',

@@ -87,6 +87,18 @@ describe('a run of a YAML adapter', () => {
     });
   }
 
+  it('does not look for leftover data with `skipsLeftoverCheck`', async () => {
+    writeFileSync(join(folder, 'data.json'), '{"/k0":77}');
+    const spec = await specOf('sim', 'store.mjs plain', { cwd: undefined });
+    const runWith = (skipsLeftoverCheck) =>
+      runTest(
+        { ...spec, sim: { ...spec.sim, skipsLeftoverCheck } },
+        { store: join(folder, 'store') },
+      );
+    await assert.rejects(runWith(false), inconclusive(/"k0" has the value 77/));
+    await assert.doesNotReject(runWith(true));
+  });
+
   it('cuts the power of a node whose `cwd` is on the faulty disk', async function () {
     const reason = whyNoMounts();
     if (reason !== undefined) skip(this, reason);

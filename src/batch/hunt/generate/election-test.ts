@@ -21,6 +21,7 @@ import { seesElections } from './election-sequences.ts';
 import { crashKinds } from './faults.ts';
 import { oneAfterAnother } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
+import { depose } from './moves.ts';
 import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
 import { overlappingFaults } from './overlapping-faults.ts';
 import type { Plan } from './plan.ts';
@@ -145,6 +146,7 @@ interface Layout {
   readonly hasOperations: boolean;
   readonly isEpisode: boolean;
   readonly isShort: boolean;
+  readonly startsEmpty: boolean;
 }
 
 function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults {
@@ -211,7 +213,9 @@ function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faul
   const { entries, endMs } = (isReactive ? onlyReactions : sequencesOf)(random, space, layout);
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
   const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
-  return { entries: compose([slow, ...entries], space, endMs), endMs };
+  const opening = layout.startsEmpty ? depose(random, { at: 0, target: 'leader' }, space) : [];
+  const labelled = opening.map((entry) => ({ ...entry, sequence: 'empty-log' }));
+  return { entries: compose([slow, ...labelled, ...entries], space, endMs), endMs };
 }
 
 /**
@@ -301,8 +305,8 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
   const fixedMs = seconds && Math.floor(seconds * 1000);
   const hasOperations = name === 'operations' && spec.nodes > 2;
   const isShort = allows(space, 'maintenance') || hasOperations;
-  const { episode } = plan.test;
-  const layout = { fixedMs, hasOperations, isEpisode: episode !== undefined, isShort };
+  const { episode, startsEmpty = false } = plan.test;
+  const layout = { fixedMs, hasOperations, isEpisode: episode !== undefined, isShort, startsEmpty };
   const { entries, endMs } =
     episode === 'storage'
       ? storageFaults(random, space, fixedMs, maxDurationMs)

@@ -49,10 +49,19 @@ const layouts = ['elections', 'operations', 'elections', 'elections', 'operation
 /** An episode has too few updates to reach most limits, so only one in this many varies them. */
 const variedLimitsOneIn = 3;
 
+/**
+ * Omits the requests that precede a workload. They would commit the first entries of every log
+ * before any fault, and so hide the bugs at its beginning. The hunt's tests still make them.
+ */
+function withoutSetUp({ sentinel: _, sim, ...spec }: TestSpec): TestSpec {
+  return { ...spec, ...(sim && { sim: { ...sim, skipsLeftoverCheck: true } }) };
+}
+
 function episodeOf(plan: Plan, turn: number, settings: TestSettings, seed: number): TestSpec {
   const test = { ...plan.test, ...settings, finalChecks: { survivors: 1 } };
   const episode = { ...plan, turn, test, has: () => false };
-  return withFinalChecks(scheduledTest(episode, seed), episode);
+  const spec = scheduledTest(episode, seed);
+  return withFinalChecks(test.startsEmpty ? withoutSetUp(spec) : spec, episode);
 }
 
 function protocolEpisode(plan: Plan, turn: number, seed: number): TestSpec {
@@ -64,6 +73,7 @@ function protocolEpisode(plan: Plan, turn: number, seed: number): TestSpec {
     episode: 'protocol',
     size: size === 'even' && !isEven ? 'replicated' : size,
     ...(turn % variedLimitsOneIn > 0 && { limits: 'lowest' }),
+    ...(turn % protocolEpisodes === 1 && { startsEmpty: true }),
   };
   const spec = episodeOf({ ...plan, name }, turn, settings, seed);
   return isEven ? { ...spec, focus: 'even-cluster' } : spec;

@@ -12,7 +12,7 @@ import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { anyCall } from '#packages/faulty-folder/model/calls';
 import { compose } from './compose.ts';
-import { crash, isolate, powerLoss, tornWrite } from './faults.ts';
+import { crash, isolate, noClients, powerLoss, refuse, tornWrite } from './faults.ts';
 import { depose } from './moves.ts';
 import { between, upTo } from './sampling.ts';
 import { endOf } from './sequence.ts';
@@ -39,18 +39,66 @@ const duringSync = (random: Random, node: string, { syncMs }: Storage): Trigger 
 const maxLag = 1.5;
 
 /**
- * All nodes lose power at `at` or at the trigger, mostly while a follower lags. The last writes
- * then have a bare quorum, so a single node that loses them completes a majority without them.
+ * Isolates a follower. The writes meanwhile have a bare quorum, so a single node that loses them
+ * completes a majority without them.
  */
+const lag = (at: number, untilAt: number, space: Storage, fault = isolate): Schedule =>
+  canIsolate(space) ? [{ at, for: untilAt - at, fault, target: 'follower' }] : [];
+
+const allLosePower = (random: Random, at: number, on?: Trigger): ScheduleEntry => ({
+  at,
+  ...(on && { on }),
+  for: 1,
+  fault: powerLoss(random),
+  target: 'all',
+});
+
+const withoutClients = (at: number, untilAt: number): ScheduleEntry => ({
+  at,
+  for: untilAt - at,
+  fault: noClients,
+  target: 'all',
+});
+
+/** All nodes lose power at `at` or at the trigger, mostly while a follower lags. */
 function outage(random: Random, at: number, space: Storage, on?: Trigger): Schedule {
   const { t } = space;
   const from = Math.max(0, at - between(random, t / 2, maxLag * t));
-  const lag = { at: from, for: at - from + t / 2, fault: isolate, target: 'follower' };
-  return [
-    ...(canIsolate(space) && random.below(6) > 0 ? [lag] : []),
-    { at, ...(on && { on }), for: 1, fault: powerLoss(random), target: 'all' },
-  ];
+  const lagging = random.below(6) > 0 ? lag(from, at + t / 2, space) : [];
+  return [...lagging, allLosePower(random, at, on)];
 }
+
+/**
+ * While one follower lags, the others miss some writes, and the outage interrupts their catch-up. A
+ * leader then resends entries that they have acknowledged. Without clients, only they write.
+ */
+const outageInCatchUp: Draw = (random, at, space) => {
+  const { t, syncMs } = space;
+  const [downAt, upAt] = [at + t, at + Math.ceil(1.5 * t)];
+  const delay = between(random, 1, Math.min(...syncMs.values()));
+  const down = { at: downAt, for: upAt - downAt, fault: crash(random) };
+  return [
+    ...lag(at, upAt + t, space),
+    { ...down, target: 'followers', except: 'faulty' },
+    withoutClients(upAt - 1, upAt + t),
+    allLosePower(random, upAt, { disk: 'write', count: pick(random, [1, 2, 2, 3]), delay }),
+  ];
+};
+
+/**
+ * No request follows the outage, and the lagging follower returns only after the next election.
+ * That leader has neither an entry of its own nor a commit index when it meets the follower's term.
+ */
+const outageAndIdle: Draw = (random, at, space) => {
+  const { t } = space;
+  const backAt = at + between(random, 3.5 * t, 4.5 * t);
+  return [
+    // Refused connections are retried at once, whereas dropped ones wait for a timeout.
+    ...lag(at, backAt, space, refuse),
+    withoutClients(at + t, backAt + Math.ceil(1.5 * t)),
+    allLosePower(random, at + t),
+  ];
+};
 
 /** The outage awaits the slowest disk, whose node may acknowledge what it is still syncing. */
 const outageInSync: Draw = (random, at, space) => {
@@ -106,9 +154,12 @@ const fullDisk: Draw = (random, at, { t, nodes }) => {
  * its start, or for those after its end.
  */
 const round: Draw = (random, at, space) => {
+  const hasFollowers = canIsolate(space) && !space.isLeaderless;
   const disturbance = weighted(random, [
-    [deposition, canIsolate(space) && !space.isLeaderless ? 3 : 0],
+    [deposition, hasFollowers ? 4 : 0],
     [outageInSync, 2],
+    [outageInCatchUp, hasFollowers ? 2 : 0],
+    [outageAndIdle, hasFollowers ? 2 : 0],
     [nothing, 1],
   ])(random, at, space);
   const last = disturbance.at(-1);

@@ -65,6 +65,8 @@ export interface TestSettings {
    * at the protocol or at the nodes' storage.
    */
   readonly episode?: 'protocol' | 'storage';
+  /** Whether a protocol episode deposes its first leader before any request has succeeded. */
+  readonly startsEmpty?: true;
   /** The disk profile, unless the user has chosen one. */
   readonly diskProfile?: DiskProfile;
   /**

@@ -1,0 +1,65 @@
+/** Each of these bugs needs a state that only one kind of episode aims at. */
+
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { upTo } from '#src/batch/hunt/generate/sampling';
+import { episodesOf } from '#src/batch/hunt/generate/server-episodes';
+import { runInMemory } from '#src/run/run-in-memory';
+import { loadSystemFile } from '#src/run/spec/system-files';
+import { useWarmWorker } from '#test/support/warm-worker';
+
+const inStorage = (holds) => (entry) => entry.sequence === 'storage' && holds(entry);
+
+/** Each bug has an edit of the fixture, and the entry of a schedule that it needs. */
+const bugs = {
+  'keeps-first-entry': [
+    'log.slice(0, change.after - snap.index)',
+    "log.slice(0, Math.max(Number(has('keeps-first-entry')), change.after - snap.index))",
+    ({ sequence }) => sequence === 'empty-log',
+  ],
+  'rewrites-in-catch-up': [
+    '  const fresh =',
+    `if (has('rewrites-in-catch-up') && commit === 0 && m.entries.length > 0)
+      for (const entries of [[], log]) save({ after: 0, entries });\n$&`,
+    inStorage(({ except }) => except === 'faulty'),
+  ],
+  'deposed-leader-truncates': [
+    'function follow(newTerm) {',
+    `$&\nif (has('deposed-leader-truncates') && role === 'leader' && termAt(last()) < term)
+      save({ after: commit, entries: [] });`,
+    inStorage(({ fault }) => fault.style === 'refuse'),
+  ],
+};
+
+describe("a server's episodes", () => {
+  useWarmWorker();
+  let [folder, system] = ['', ''];
+  before(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'dissent-episodes-'));
+    cpSync('test/fixtures/verdicts', folder, { recursive: true });
+    const file = join(folder, 'raft.mjs');
+    const edited = (source, [from, to]) => source.replace(from, to);
+    writeFileSync(file, Object.values(bugs).reduce(edited, readFileSync(file, 'utf8')));
+    system = await loadSystemFile(join(folder, 'raft.yaml'));
+  });
+  after(() => rmSync(folder, { recursive: true }));
+
+  const verdictOf = async (spec, edits) =>
+    (await runInMemory({ ...spec, systemOptions: { edits } })).verdict.kind;
+
+  for (const [bug, [, , isNeeded]] of Object.entries(bugs))
+    it(`find ${bug}`, async () => {
+      const episodes = upTo(60)
+        .flatMap((seed) => episodesOf({ system, workload: 'register' }, seed + 1))
+        .filter(({ schedule }) => schedule.some(isNeeded));
+      for (const episode of episodes) {
+        if ((await verdictOf(episode, bug)) !== 'failed') continue;
+        const schedule = episode.schedule.filter((entry) => !isNeeded(entry));
+        if ((await verdictOf({ ...episode, schedule }, bug)) === 'failed') continue;
+        return assert.equal(await verdictOf(episode, ''), 'passed');
+      }
+      assert.fail(`none of ${episodes.length} episodes found it`);
+    });
+});
