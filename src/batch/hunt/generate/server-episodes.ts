@@ -53,7 +53,8 @@ const variedLimitsOneIn = 3;
  * Omits the requests that precede a workload. They would commit the first entries of every log
  * before any fault, and so hide the bugs at its beginning. The hunt's tests still make them.
  */
-function withoutSetUp({ sentinel: _, sim, ...spec }: TestSpec): TestSpec {
+function withoutSetUp(test: TestSpec): TestSpec {
+  const { sentinel: _, sim, ...spec } = test;
   return { ...spec, ...(sim && { sim: { ...sim, skipsLeftoverCheck: true } }) };
 }
 
