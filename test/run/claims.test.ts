@@ -169,13 +169,14 @@ describe('claims', () => {
 });
 
 describe('a replay in which no write of the workload succeeded', () => {
-  const kindOf = (by, outcome) => {
-    const probes = [{ kind: 'request', step: 'healed', isRead: false, outcome }];
+  const kindOf = (by, outcome, step = 'healed') => {
+    const probes = [{ kind: 'request', step, isRead: false, outcome }];
     return verdictFor({ failure: { by } }, { verdict: { kind: 'idle' }, probes }).kind;
   };
 
   it('counts if the system was writable after the heal, unless a checker found the failure', () => {
     assert.equal(kindOf('invariant', 'served'), 'passed');
+    assert.equal(kindOf('invariant', 'served', 'first'), 'passed');
     assert.equal(kindOf('invariant', 'failed'), 'idle');
     assert.equal(kindOf('checker', 'served'), 'idle');
   });

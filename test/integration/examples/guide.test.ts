@@ -1,4 +1,4 @@
-/** Follows the guide: both bugs of tinyraft are found, debugged and fixed. */
+/** Follows the guide: both bugs of tinyraft are found, debugged and fixed, whichever seeds fail. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -33,9 +33,7 @@ describe('the guide', () => {
     // Calibrating the rare first bug takes hundreds of runs, so only the second is calibrated.
     const uncalibrated = { shrink: '--time-budget 0.001', replay: '--variations 1' };
     await follow('Verify the fix', withFlags(uncalibrated));
-    // The suite below caps the variations, so it needs a repro of which nearly all count.
-    const calibrated = { hunt: `${hunt} --seed 4`, shrink: '--time-budget 45m' };
-    await follow('Hunt with all faults', withFlags(calibrated));
+    await follow('Hunt with all faults', withFlags({ hunt, shrink: '--time-budget 45m' }));
     const variations = `--variations=${last(/the replay of a fix \D+(\d+)/g)}`;
     await follow('Run a suite on every commit', (page) =>
       page

@@ -9,7 +9,7 @@ import { whyUnchecked } from '../../../run/analyze/claims.ts';
 import type { Verdict } from '../../../run/analyze/verdict.ts';
 import { confirming } from '../../../run/leads.ts';
 import type { Outcome, SimulatedOutcome } from '../../../run/outcome.ts';
-import { requestsOf } from '../../../run/rules/probes.ts';
+import { recordsOf } from '../../../run/rules/probes.ts';
 import { claimsOfTest } from '../test-claims.ts';
 import type { Repro } from './repro.ts';
 
@@ -35,7 +35,7 @@ export function verdictFor(
 ): Verdict {
   if (verdict.kind === 'undecided') return confirming(verdict, ({ name }) => name === failure.name);
   if (verdict.kind !== 'idle' || failure.by === 'checker') return verdict;
-  const isWritable = requestsOf(probes, 'healed').some(
+  const isWritable = recordsOf(probes, 'request').some(
     ({ isRead, outcome }) => !isRead && outcome === 'served',
   );
   return isWritable ? { kind: 'passed' } : verdict;
