@@ -11,6 +11,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { firstOptions } from '#nemesis/upgrade';
 import { all } from '#nemesis/world/serial';
 import { type Operator, Unavailable } from '#nemesis/world/world';
+import type { Address } from '#packages/core/address';
 import { withCode } from '#packages/core/error-code';
 import { HarnessFailure } from '#packages/core/errors';
 import { type FixedAddress, hostNamesOf } from '#packages/core/fixed-addresses';
@@ -29,7 +30,7 @@ import { temporaryFolder } from '../cluster/temporary-folder.ts';
 import { realRecorder } from '../system-kind/events/real-events.ts';
 import type { EventRecorder } from '../system-kind/events/recorder.ts';
 import { atOf } from './at.ts';
-import { relayListeners, startRelays, unknownSourceAdvice } from './crossings.ts';
+import { listenersOf, relayListeners, startRelays, unknownSourceAdvice } from './crossings.ts';
 import { doubtsAbout } from './doubts.ts';
 import { electionTimeoutOf, logSourcesOf } from './events.ts';
 import { untilLeads } from './first-leader.ts';
@@ -43,7 +44,7 @@ import { LogFiles } from './log-files.ts';
 import { adapterError, describeWithStack, isUserFile, Mistake } from './mistakes.ts';
 import { defaultTiming, type OperatorHooks, userOperator } from './operator.ts';
 import { Poll, PollTimeout } from './poll.ts';
-import { accepts } from './probes.ts';
+import { accepts as acceptsConnection } from './probes.ts';
 import { type Account, accountOf } from './run-as.ts';
 import { runToEnd } from './run-to-end.ts';
 import type { At, NodeSetup, Options, Status, System } from './system.ts';
@@ -78,6 +79,8 @@ export interface UserProgramOptions {
   /** Whether the nodes run on the local host. */
   readonly isLocal: boolean;
   readonly isSimulated?: boolean;
+  /** The readiness check of a port, if the adapter has none. By default it opens a connection. */
+  readonly accepts?: (address: Address) => Promise<void>;
   /** The pause to which the operator's polls back off. By default they keep their first pause. */
   readonly maxPollMs?: number | undefined;
   readonly faultyDisks: boolean;
@@ -518,14 +521,15 @@ class Nodes implements UserProgram, OperatorHooks {
 
   #pollsOf(node: string): Polls {
     const setup = this.layout.setupOf(node);
+    const { accepts = acceptsConnection } = this.#options;
     const ready = async (ports: readonly string[]): Promise<unknown> => {
-      const at = this.at(node);
       if (setup.ready === undefined) {
+        const listen: At['listen'] = listenersOf(this.#plans.get(node) as NodePlan);
         return Promise.any(
-          ports.flatMap((port) => at.listen[port] ?? []).map((one) => accepts(one)),
+          ports.flatMap((port) => listen[port] ?? []).map((one) => accepts(one)),
         ).catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
       }
-      if (!(await setup.ready(at))) throw new Mistake('it returned false');
+      if (!(await setup.ready(this.at(node)))) throw new Mistake('it returned false');
       return true;
     };
     const anyPort = ['client', ...(this.#options.system.peerPorts ?? ['peer'])];

@@ -185,7 +185,7 @@ export interface NodeSetup {
   env?(at: At): Readonly<Record<string, string | undefined>>;
   /**
    * Whether a started node is ready; throwing means no. It must not depend on other nodes, which
-   * may be down or partitioned. If omitted, a node is ready once it accepts a connection.
+   * may be down or partitioned. If omitted, a node is ready once it listens.
    */
   ready?(at: At): Promise<boolean>;
   /**

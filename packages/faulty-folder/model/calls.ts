@@ -9,9 +9,6 @@ export type CallOperation = (typeof callOperations)[number];
 /** Stands for the predecessor of a process's first call. */
 export const processStart = 'start';
 
-/** The pattern that matches every call. */
-export const anyCall = 'any';
-
 /** The moment between two consecutive calls of a node. */
 export interface CallGap {
   readonly before: string;
@@ -47,16 +44,8 @@ export function callName(operation: CallOperation, path: string): string {
   return `${operation} ${latest.masked}`;
 }
 
-/** The pattern may contain a literal file name, or be only an operation, on any file. */
-function callMatcher(pattern = anyCall): (call: string | undefined) => boolean {
-  if (pattern === anyCall) return () => true;
-  const masked = maskNames(pattern);
-  if (callOperations.some((operation) => operation === pattern))
-    return (call) => call?.startsWith(`${pattern} `) === true;
-  return (call) => call === masked;
-}
-
+/** The pattern may contain literal file names. */
 export function gapMatcher(pattern: CallGap): (gap: CallGap) => boolean {
-  const [isBefore, isAfter] = [callMatcher(pattern.before), callMatcher(pattern.after)];
-  return (gap) => isBefore(gap.before) && isAfter(gap.after);
+  const [before, after] = [maskNames(pattern.before), pattern.after && maskNames(pattern.after)];
+  return (gap) => gap.before === before && (after === undefined || gap.after === after);
 }

@@ -24,6 +24,7 @@ import type { UserView } from '../program.ts';
 import { type UserProgram, userProgram } from '../program.ts';
 import type { Options, System } from '../system.ts';
 import { Formation } from './formation.ts';
+import { listensAt } from './listening.ts';
 import { planNodes } from './plan.ts';
 import { clearData, StartCrash } from './start-crash.ts';
 
@@ -69,6 +70,7 @@ export class AdapterCluster {
       network: 'namespaces',
       isLocal: false,
       isSimulated: true,
+      accepts: listensAt(simulation),
       maxPollMs: context.maxPollMs,
       trace: false,
       recorder: this.events.recorder,

@@ -6,7 +6,7 @@
 import type { MappedFile } from '../call.ts';
 import type { TaskIo } from '../descriptors/io.ts';
 import { fail } from '../errors.ts';
-import { ElfFile, PT, readRange, stringAt } from './file.ts';
+import { ElfFile, PT, perFile, readRange, stringAt } from './file.ts';
 
 const scriptsMax = 5;
 const firstLineBytes = 256;
@@ -28,9 +28,11 @@ export interface Executable extends Invocation {
   readonly linker: Image | undefined;
 }
 
+const elfOf = perFile(({ hostPath }: MappedFile) => new ElfFile(hostPath));
+
 function imageOf(io: TaskIo, path: string): Image {
   const file = { ...io.executable(path), isWritable: false };
-  return { file, elf: new ElfFile(file.hostPath) };
+  return { file, elf: elfOf(file) };
 }
 
 /** The interpreter and its one optional argument; empty if the file is no script. */

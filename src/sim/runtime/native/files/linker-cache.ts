@@ -1,7 +1,7 @@
 /**
  * glibc's /etc/ld.so.cache changes with every installed package, and would change every run with
  * it. Programs get only the entries that the dynamic linker would not find by itself, such as those
- * in /usr/local/lib.
+ * in /usr/local/lib, and those of the C and C++ runtimes, which spare most programs a search.
  */
 
 import { existsSync, readFileSync } from 'node:fs';
@@ -15,6 +15,7 @@ const magic = 'glibc-ld.so.cache1.1';
 const headerBytes = 48;
 const file_entry = struct({ flags: i32, key: u32, value: u32, osversion: u32, hwcap: i64 });
 const inDefaultDirectory = new RegExp(`^(/usr)?/lib(64|/${abi.machine}-linux-gnu)?/[^/]+$`);
+const runtimeLibrary = /^lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+)\.so\./;
 
 function reduce(cache: Buffer): Buffer {
   if (cache.toString('latin1', 0, magic.length) !== magic) return cache;
@@ -25,9 +26,8 @@ function reduce(cache: Buffer): Buffer {
     .filter((entry) => entry.flags === abi.libraryFlags && entry.hwcap === 0)
     .map((entry) => ({ name: textAt(entry.key), file: textAt(entry.value) }))
     // The first of equal names wins.
-    .filter(
-      ({ name, file }, i, all) => name !== all[i - 1]?.name && !inDefaultDirectory.test(file),
-    );
+    .filter(({ name }, i, all) => name !== all[i - 1]?.name)
+    .filter(({ name, file }) => runtimeLibrary.test(name) || !inDefaultDirectory.test(file));
   let strings = '';
   const entries = libraries.map(({ name, file }) => {
     const at = headerBytes + libraries.length * file_entry.sizeof + strings.length;
