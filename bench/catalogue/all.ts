@@ -16,6 +16,7 @@ import { smallRaftBugs } from './bugs/small-raft.ts';
 import { situationBugs } from './bugs/small-raft-situations.ts';
 import { storeBugs } from './bugs/stores.ts';
 import { tinyraftBugs } from './bugs/tinyraft-bugs.ts';
+import { tinyraftExtensionBugs } from './bugs/tinyraft-extensions.ts';
 import { heldOutBugs } from './held-out/bugs.ts';
 import { heldOutServerBugs } from './held-out/servers.ts';
 
@@ -35,6 +36,7 @@ export const catalogue: readonly Bug[] = [
   ...plantedServerBugs,
   ...serverMutants,
   ...tinyraftBugs,
+  ...tinyraftExtensionBugs,
   ...heldOutServerBugs,
 ];
 
