@@ -22,7 +22,7 @@ import {
   calibrationRunsMax,
   partsOf,
 } from '../repro/calibration.ts';
-import { evidenceOf, isFullPass } from '../repro/evidence.ts';
+import { evidenceOf, isFullPass, verdictFor } from '../repro/evidence.ts';
 import { commonTo, type Scenario, scenarios, withRun } from '../repro/preconditions.ts';
 import type { Repro } from '../repro/repro.ts';
 import { isOrdinary, ScenarioObserver, type Simulate } from '../repro/scenario-observer.ts';
@@ -66,7 +66,8 @@ export const failsIn =
     if (outcome === undefined) return undefined;
     if (outcome.verdict.kind === 'failed')
       return showing(repro.failure.signature, outcome) !== undefined;
-    return isFullPass({ ...outcome, ...evidenceOf(repro, outcome) }) ? false : 'inconclusive';
+    const result = { verdict: verdictFor(repro, outcome), ...evidenceOf(repro, outcome) };
+    return isFullPass(result) ? false : 'inconclusive';
   };
 
 /** A test that competes in the race: an amplified test, or `{}` for the repro's own. */
