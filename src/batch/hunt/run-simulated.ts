@@ -27,6 +27,8 @@ export interface SimulatedOptions {
   readonly hash?: boolean;
   /** Whether to collect the disk calls and log lines at which later tests can crash a node. */
   readonly findsPoints?: boolean;
+  /** Whether the outcome has the bytes that a program's nodes sent to each other. */
+  readonly captures?: boolean;
   /** Whether to measure the line coverage of a native program. */
   readonly coversLines?: boolean | undefined;
   /**
@@ -141,6 +143,7 @@ async function outcomeOf(
         return false;
       });
     },
+    captures: options.captures,
     coversLines: options.coversLines,
     findsPoints: options.findsPoints,
     usesCheckpoints: options.usesCheckpoints && checkpoints().areTrusted,
@@ -159,9 +162,10 @@ async function outcomeOf(
   const finished = { ...finishedRun(spec, outcome), version: build?.version ?? version };
   // Bulky fields are dropped, because an outcome may be cloned for another thread, and kept there
   // until the hunt ends.
-  const { logs: _logs, logTimesMs: _times, events: _events, captured: _bytes, ...kept } = outcome;
+  const { logs: _logs, logTimesMs: _times, events: _events, captured, ...kept } = outcome;
   return {
     ...kept,
+    ...(options.captures && { captured }),
     verdict: await withKnown(verdict, finished, options.knownFailures),
     coverage: { ...coverage, ...(await logCoverage(finished)) },
   };

@@ -43,6 +43,7 @@ export interface SimulateOptions extends InProcessOptions, BuiltinObservers {
   readonly usesCheckpoints?: boolean | undefined;
   readonly spool?: string | undefined;
   readonly captures?: boolean | undefined;
+  readonly purpose?: 'inference';
   readonly endsEarly?: boolean | undefined;
   readonly announcesStall?: boolean | undefined;
   readonly trustsStall?: boolean | undefined;

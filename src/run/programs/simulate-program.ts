@@ -25,7 +25,7 @@ export async function simulateProgram(
     logsEvents: files !== undefined,
     spool: options.spool,
     captures,
-    ...(captures && !files && { purpose: 'inference' as const }),
+    purpose: options.purpose,
     coversLines: options.coversLines,
     findsPoints,
     usesCheckpoints: mayShare && !captures && !programSimulatorOf(spec.system)?.isCheap,

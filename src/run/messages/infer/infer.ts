@@ -41,13 +41,10 @@ export async function formatOf(system: string): Promise<LiveFormat> {
 
 /** Undefined if it cannot be simulated, which the hunt's own tests will report. */
 export const capturedRun = (spec: TestSpec): Promise<SimulatedRun | undefined> =>
-  simulate(spec, { core: 'some', captures: true, usesCheckpoints: true }).catch(
-    (error: unknown) => {
-      if ([BadInput, HarnessFailure, Undecided].some((one) => error instanceof one))
-        return undefined;
-      throw error;
-    },
-  );
+  simulate(spec, { core: 'some', captures: true, purpose: 'inference' }).catch((error: unknown) => {
+    if ([BadInput, HarnessFailure, Undecided].some((one) => error instanceof one)) return undefined;
+    throw error;
+  });
 
 function runnerOf(kind: SystemKind, request: TestRequest) {
   const { system } = request;

@@ -5,6 +5,7 @@ import type { LogEvent, MessageSummary } from '#checkers/invariants/log-event';
 import { perCommand } from '#packages/core/command-scope';
 import { pickFields } from '#packages/core/fields';
 import { getOrCreate } from '#packages/core/maps';
+import type { Captured } from '../../../sim/runtime/net/capture.ts';
 import { type Inferred, withCorrections } from '../../../system-kind/messages/inferred.ts';
 import { showsLeaders } from '../../../system-kind/messages/mapping.ts';
 import type { SimulatedOutcome } from '../../outcome.ts';
@@ -13,7 +14,7 @@ import { offerIn } from '../../triggers/offer.ts';
 import type { Proposal } from '../propose/propose.ts';
 import { withResponseDelivered } from './delivered.ts';
 
-/** Each attempt repeats its test, so the next one waits until this many times as many have run. */
+/** An attempt is costly, so the next one waits until this many times as many tests have run. */
 const spacing = 3;
 
 /** What this thread has seen of each system. */
@@ -21,8 +22,20 @@ const seen = perCommand(
   () => new Map<string, { outlines: Set<number>; tests: number; dueAt: number }>(),
 );
 
+const seenOf = (system: string) =>
+  getOrCreate(seen(), system, () => ({ outlines: new Set<number>(), tests: 0, dueAt: 1 }));
+
+/**
+ * Whether a test should capture its messages. The first test after each wait usually has a new
+ * shape, and then need not be repeated. One with a shared start would lose its checkpoint.
+ */
+export function isRevisionDue({ system, inferred, startSeed }: TestSpec): boolean {
+  const { tests, dueAt } = seenOf(system);
+  return inferred?.messages !== undefined && startSeed === undefined && tests + 1 === dueAt;
+}
+
 function hasNewShape(system: string, outlines: readonly number[]): boolean {
-  const own = getOrCreate(seen(), system, () => ({ outlines: new Set(), tests: 0, dueAt: 0 }));
+  const own = seenOf(system);
   own.tests += 1;
   if (own.tests < own.dueAt || outlines.every((one) => own.outlines.has(one))) return false;
   for (const one of outlines) own.outlines.add(one);
@@ -38,16 +51,11 @@ const load = async () => ({
   ...(await import('../propose/propose.ts')),
 });
 
-/** Repeats a test, and returns the proposal for its messages. */
-async function proposalOf(spec: TestSpec): Promise<Proposal> {
+/** Returns the proposal for a test's messages. Unless they are `given`, it repeats the test. */
+async function proposalOf(spec: TestSpec, given?: Captured): Promise<Proposal> {
   const { capturedRun, formatOf, proposalFor } = await load();
-  const { captured } = (await capturedRun(spec)) ?? {};
+  const captured = given ?? (await capturedRun(spec))?.captured;
   return proposalFor(captured?.writes ?? [], await formatOf(spec.system));
-}
-
-/** The mapping with what the messages of this test add. */
-async function extendedBy(spec: TestSpec, inferred: Inferred): Promise<Inferred | undefined> {
-  return inferred.messages && (await load()).extended(inferred, await proposalOf(spec));
 }
 
 /**
@@ -59,6 +67,7 @@ async function corrected(
   spec: TestSpec,
   inferred: Inferred,
   violation: Anomaly,
+  captured: Captured | undefined,
 ): Promise<Inferred | undefined> {
   const { inferMapping, disagree, extended, refutationsIn } = await load();
   const { system, systemOptions, workload, workloadFile } = spec;
@@ -68,7 +77,7 @@ async function corrected(
     return { ...own, ...pickFields(inferred, ['roles', 'refuted']) };
   const mapped = withCorrections(offerIn(spec)?.mapped ?? [], inferred);
   if (!inferred.assumesTieOrder && !showsLeaders(mapped)) return undefined;
-  const run = await proposalOf(spec);
+  const run = await proposalOf(spec, captured);
   const withTie = inferred.assumesTieOrder && extended(inferred, run);
   if (withTie && !withTie.assumesTieOrder) return withTie;
   const { refuted = [] } = inferred;
@@ -87,16 +96,15 @@ async function corrected(
  */
 export async function revisedInference(
   given: TestSpec,
-  { shortened: spec = given, invariants, verdict }: SimulatedOutcome,
+  { shortened: spec = given, invariants, verdict, captured }: SimulatedOutcome,
 ): Promise<Inferred | undefined> {
   const summary = invariants?.['messages'] as MessageSummary | undefined;
   const { inferred = {} } = spec;
   if (inferred.roles && !given.inferred?.roles) return inferred;
   if (!summary?.inferred) return undefined;
   const violation = invariants?.leads?.[0] ?? invariants?.anomalies?.[0];
-  if (violation?.assumes) return corrected(spec, inferred, violation);
+  if (violation?.assumes) return corrected(spec, inferred, violation, captured);
   if (verdict.kind === 'failed') return undefined;
-  return hasNewShape(spec.system, summary.inferred.outlines)
-    ? extendedBy(spec, inferred)
-    : undefined;
+  if (!hasNewShape(spec.system, summary.inferred.outlines) || !inferred.messages) return undefined;
+  return (await load()).extended(inferred, await proposalOf(spec, captured));
 }
