@@ -108,6 +108,11 @@ export const specSchema = z.strictObject({
   bursts: z.strictObject({ activeMs: z.int().min(1), idleMs: z.int().min(0) }).optional(),
   /** Whether a new leader gets requests at once, and its rivals a read after each update. */
   aimsRequests: z.boolean().optional(),
+  /**
+   * The workload begins with this many operations without pauses, at the leader if one is known. It
+   * is paced from `ms` on at the latest.
+   */
+  preload: z.strictObject({ operations: z.int().min(1), ms: z.number().positive() }).optional(),
   /** A client reconnects after this many operations. If omitted, only after an error. */
   operationsPerConnection: z.int().min(1).optional(),
   /** Seconds of workload and faults, before the cluster is healed for the final operations. */

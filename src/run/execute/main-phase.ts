@@ -7,6 +7,8 @@ import { systems } from '../../systems/index.ts';
 import { dutyCycle, inBursts } from '../interpreter/bursts.ts';
 import { lazily, pause, unless } from '../interpreter/phases.ts';
 import { aimableWorkloads, withAimedRequests } from '../load/aimed-requests.ts';
+import type { Placement } from '../load/choosing.ts';
+import { withPreload } from '../load/preload.ts';
 import { onDemand } from '../load/spare-clients.ts';
 import { known } from '../spec/known.ts';
 import { rolesOf } from '../spec/roles.ts';
@@ -33,34 +35,49 @@ export function mainPhase(
 /** Aimed requests look for a new leader this many times per election timeout. */
 const pollsPerTimeout = 10;
 
+const placementOf = (run: RunningTest): Placement => ({
+  leaders: () => run.stage.system.world.lastLeaders?.() ?? [],
+  nodeOf: (thread) => nodeOf(run, thread),
+});
+
 /** Adds aimed requests, if the workload allows them. */
 function aimed(run: RunningTest, paced: Generator): Generator {
-  const { spec, workload, stage } = run;
+  const { spec, workload } = run;
   const { finalReads: reads } = workload;
   if (reads === undefined || !aimableWorkloads.includes(spec.workload)) return paced;
   const timeoutMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
   return withAimedRequests(paced, {
-    leaders: () => stage.system.world.lastLeaders?.() ?? [],
-    nodeOf: (thread) => nodeOf(run, thread),
+    ...placementOf(run),
     read: (key) => reads.read(key),
     pollNs: Math.ceil((timeoutMs * 1e6) / pollsPerTimeout),
   });
 }
 
-/** The workload's operations at the test's rate, or its scripted ones, until its time is over. */
+/** The workload's operations at the test's rate. */
+function generated(run: RunningTest, nemesis: Nemesis): Generator {
+  const { spec, workload } = run;
+  const intervalMs = (1000 * dutyCycle(spec.bursts)) / spec.rate;
+  const paced = (operations: Generator): Generator => {
+    const timed =
+      spec.closedLoop === true
+        ? operations
+        : variableStagger(
+            () => intervalMs / nemesis.speedup(),
+            onDemand(operations, spec, rolesOf(spec).servers.length),
+          );
+    return inBursts(spec.bursts, spec.aimsRequests ? aimed(run, timed) : timed);
+  };
+  return spec.preload
+    ? withPreload(workload.generator, spec.preload, placementOf(run), paced)
+    : paced(workload.generator);
+}
+
+/** The workload's generated or scripted operations, until its time is over. */
 function pacedWorkload(run: RunningTest, nemesis: Nemesis): Generator {
   const { spec, workload, stage } = run;
-  const intervalMs = (1000 * dutyCycle(spec.bursts)) / spec.rate;
-  const paced =
-    spec.closedLoop === true
-      ? workload.generator
-      : variableStagger(
-          () => intervalMs / nemesis.speedup(),
-          onDemand(workload.generator, spec, rolesOf(spec).servers.length),
-        );
   const operations =
     spec.operations === undefined
-      ? inBursts(spec.bursts, spec.aimsRequests ? aimed(run, paced) : paced)
+      ? generated(run, nemesis)
       : amendableScript(() => run.spec.operations ?? [], workload.rebinding?.());
   const whole = amendableTimeLimit(
     () => run.spec.time * 1000,

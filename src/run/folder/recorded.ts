@@ -122,16 +122,17 @@ export const workloadEndNs = (history: History): number =>
   phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
 
 /**
- * Whether the clients are staggered at `rate`. A closed loop, load steps, bursts and scripted
- * operations are not.
+ * Whether the clients are staggered at `rate`. A closed loop, load steps, bursts, a preload and
+ * scripted operations are not.
  */
 export const isPaced = ({
   closedLoop,
   openLoop,
   operations,
   bursts,
+  preload,
 }: RecordedTest['spec']): boolean =>
-  closedLoop !== true && openLoop === undefined && operations === undefined && bursts === undefined;
+  closedLoop !== true && (openLoop ?? operations ?? bursts ?? preload) === undefined;
 
 /** The same run, to be measured with another outage threshold, if one is given. */
 export const withThreshold = (recorded: Recorded, outageThresholdMs?: number): Recorded =>

@@ -7,19 +7,16 @@
  *   nodes that claim to lead, and the node that acknowledged the previous update.
  */
 
-import type { Context, Generator } from '#packages/core/generator/generator';
+import type { Generator } from '#packages/core/generator/generator';
 import { at, emit, pending, sooner } from '#packages/core/generator/source';
 import type { Invocation, Key } from '#packages/core/history/operation';
 import { isReadOnly } from '#packages/core/metrics/read-only';
-import { choosing } from './choosing.ts';
+import { atNodes, type Placement } from './choosing.ts';
 
 /** The workloads whose keys any client may read at any time, without disturbing the others. */
 export const aimableWorkloads: readonly string[] = ['register', 'counter', 'set-full'];
 
-interface Aim {
-  /** The nodes that claim to lead, as far as that is known without a request. */
-  leaders(): readonly string[];
-  nodeOf(thread: number): string;
+interface Aim extends Placement {
   read(key: Key): Invocation;
   /** How often the generator looks for a new leader. */
   readonly pollNs: number;
@@ -32,7 +29,7 @@ const operationsPerLeader = 3;
  * The least time from the previous invocation or response to an aimed request. A repro's script
  * could not repeat the order of simultaneous ones.
  */
-const gapNs = 1000;
+export const gapNs = 1000;
 
 /** A request to send at once. Without `op`, it is the next operation of the workload. */
 interface Due {
@@ -55,12 +52,6 @@ interface State {
  * Adds aimed requests to a paced workload. A request is dropped if no client of its node is free.
  */
 export function withAimedRequests(paced: Generator, aim: Aim): Generator {
-  const atNode = (whole: Context, node: string): Context =>
-    choosing(whole, (context, filter) =>
-      context.someFree(
-        (one) => one !== 'nemesis' && aim.nodeOf(one) === node && filter?.(one) !== false,
-      ),
-    );
   const wrap = (inner: Generator, state: State): Generator => ({
     next(context) {
       const leaders = aim.leaders();
@@ -72,7 +63,7 @@ export function withAimedRequests(paced: Generator, aim: Aim): Generator {
       const then = (next: Generator): Generator => wrap(next, { ...state, leaders, due });
       const timeNs = Math.max(context.timeNs, state.latestNs + gapNs);
       for (let one = due.shift(); one !== undefined; one = due.shift()) {
-        const clients = atNode(context, one.node);
+        const clients = atNodes(context, [one.node], aim);
         const thread = clients.someFree();
         if (thread === undefined) continue;
         if (one.op) return emit({ kind: 'invoke', timeNs, thread, op: one.op }, then(inner));

@@ -18,3 +18,18 @@ export const choosing = (context: Context, choose: Choose): Context => ({
   only: (selection) => choosing(context.only(selection), choose),
   someFree: (filter) => choose(context, filter),
 });
+
+/** Where the clients and the leaders are. */
+export interface Placement {
+  /** The nodes that claim to lead, as far as that is known without a request. */
+  leaders(): readonly string[];
+  nodeOf(thread: number): string;
+}
+
+/** Returns the context with only the clients of these nodes. */
+export const atNodes = (whole: Context, nodes: readonly string[], { nodeOf }: Placement): Context =>
+  choosing(whole, (context, filter) =>
+    context.someFree(
+      (one) => one !== 'nemesis' && nodes.includes(nodeOf(one)) && filter?.(one) !== false,
+    ),
+  );

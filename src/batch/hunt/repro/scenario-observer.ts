@@ -66,6 +66,7 @@ function isolationTest(like: TestSpec, forMs: number): TestSpec {
     operations: _script,
     finalChecks: _checks,
     closedLoop: _loop,
+    preload: _preload,
     episode: _episode,
     ...spec
   } = like;

@@ -42,6 +42,7 @@ const clientFields = [
   'closedLoop',
   'bursts',
   'aimsRequests',
+  'preload',
   'operationsPerConnection',
   'opTimeoutMs',
   'longOpTimeoutMs',
