@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { anyCall, callOperations, processStart } from '#packages/faulty-folder/model/calls';
+import { callOperations, newCall, processStart } from '#packages/faulty-folder/model/calls';
 import type { Node } from '../world/world.ts';
 import type { Clock } from './clock.ts';
 
@@ -22,8 +22,8 @@ function checkPattern(pattern: string, context: z.RefinementCtx): void {
   }
 }
 
-const callPattern = `(${anyCall}|(${callOperations.join('|')})( .+)?)`;
-const callExample = `"${anyCall}", or an operation (${callOperations.join(', ')}) and perhaps a file, such as "fsync wal/*.log"`;
+const callPattern = `(${callOperations.join('|')}) .+`;
+const callExample = `an operation (${callOperations.join(', ')}) and a file, such as "fsync wal/*.log"`;
 
 export const triggerSchema = z
   .strictObject({
@@ -42,14 +42,14 @@ export const triggerSchema = z
       .describe('a message between nodes that is the first of its shape in the test'),
     before: z
       .string()
-      .regex(new RegExp(`^${callPattern}$`, 's'), callExample)
+      .regex(new RegExp(`^(${newCall}|${callPattern})$`, 's'), `"${newCall}", or ${callExample}`)
       .optional()
-      .describe('a disk call that is about to be made, such as "rename snapshot"'),
+      .describe('a disk call that is about to be made, such as "rename snapshot", or a "new" one'),
     after: z
       .string()
       .regex(
         new RegExp(`^(${processStart}|${callPattern})$`, 's'),
-        `"${processStart}", ${callExample}`,
+        `"${processStart}", or ${callExample}`,
       )
       .optional()
       .describe("with `before`: the node's previous disk call"),
@@ -64,11 +64,11 @@ export const triggerSchema = z
   .refine((on) => sources.filter((source) => on[source] !== undefined).length === 1, {
     message: `a trigger has exactly one of ${sources.join(', ')}`,
   })
-  .refine((on) => on.after === undefined || on.before !== undefined, {
+  .refine((on) => on.after === undefined || (on.before ?? newCall) !== newCall, {
     path: ['after'],
-    message: 'only with "before"',
+    message: 'only with a "before" that names a call',
   })
-  .refine((on) => on.count === undefined || on.before === undefined, {
+  .refine((on) => on.count === undefined || (on.before ?? newCall) === newCall, {
     path: ['count'],
     message: '"before" fires at the first matching call; use "at" to skip earlier ones',
   });
@@ -76,6 +76,10 @@ export type Trigger = z.infer<typeof triggerSchema>;
 
 export const sourceOf = (on: Trigger): TriggerSource =>
   sources.find((source) => on[source] !== undefined) ?? 'event';
+
+/** Whether it waits for the first message or disk call of a kind, which only a simulation sees. */
+export const awaitsNovelty = ({ message, before }: Trigger): boolean =>
+  message !== undefined || before === newCall;
 
 /** `event "becomeLeader"`, `disk "fsync" #3 + 5 ms`. */
 export function triggerText(on: Trigger): string {
@@ -96,6 +100,8 @@ export interface Occurrence {
   readonly node: Node;
   /** The log line, or the name of the event, operation or assertion. */
   readonly text: string;
+  /** For `before: new`: the node's previous disk call. */
+  readonly after?: string;
 }
 
 export interface TriggeredFault {
@@ -134,11 +140,11 @@ export async function awaitTrigger(
   const over = AbortSignal.any([signal, fired.signal]);
   let seen = 0;
   let found: Occurrence | undefined;
-  const stop = watch(on, ({ node, text }) => {
-    if (node !== (on.node ?? node)) return;
+  const stop = watch(on, (occurrence) => {
+    if (occurrence.node !== (on.node ?? occurrence.node)) return;
     seen += 1;
     if (seen !== count) return;
-    found = { node, text: text.slice(0, maxTextLength) };
+    found = { ...occurrence, text: occurrence.text.slice(0, maxTextLength) };
     fired.abort('the trigger fired');
   });
   // Waiting on the clock makes a simulation resume this function before its next event.

@@ -9,6 +9,9 @@ export type CallOperation = (typeof callOperations)[number];
 /** Stands for the predecessor of a process's first call. */
 export const processStart = 'start';
 
+/** The pattern of a call that no node has yet made after the same previous call. */
+export const newCall = 'new';
+
 /** The moment between two consecutive calls of a node. */
 export interface CallGap {
   readonly before: string;

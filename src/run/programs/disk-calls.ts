@@ -5,6 +5,7 @@ import {
   type CallGap,
   callName,
   gapMatcher,
+  newCall,
   processStart,
 } from '#packages/faulty-folder/model/calls';
 import type { DiskError } from '#packages/faulty-folder/model/errors';
@@ -13,11 +14,11 @@ import type { VirtualProcess } from '../../sim/runtime/kernel/process.ts';
 import { running } from '../../sim/runtime/kernel/running.ts';
 
 interface Breakpoint {
-  readonly matches: (node: string, gap: CallGap) => boolean;
+  readonly matches: (node: string, gap: CallGap, isNew: boolean) => boolean;
   readonly fire: (node: string, gap: CallGap) => void;
   readonly error: DiskError | undefined;
-  /** A process that runs ahead of the timeline has reached it. */
-  isReached: boolean;
+  /** The matching calls until it stops one. Those of a process ahead of the timeline count. */
+  callsLeft: number;
 }
 
 /**
@@ -37,6 +38,7 @@ export class DiskCalls {
   onCall: ((node: string, gap: CallGap) => void) | undefined;
   readonly #breakpoints = new Set<Breakpoint>();
   readonly #machines: Machine[] = [];
+  readonly #seenGaps = new Set<string>();
 
   /** No fault starts after `untilNs`. */
   attach(machine: Machine, untilNs: () => number): void {
@@ -58,13 +60,15 @@ export class DiskCalls {
     };
   }
 
-  readonly watch: WatchEvents = ({ before = '', after, delay, node: only }, listener, entry) => {
-    const matches = gapMatcher({ before, after });
+  readonly watch: WatchEvents = (on, listener, entry) => {
+    const { before = '', after, count = 1, delay, node: only } = on;
+    const [matches, awaitsNew] = [gapMatcher({ before, after }), before === newCall];
     const breakpoint: Breakpoint = {
-      matches: (node, gap) => node === (only ?? node) && matches(gap),
-      fire: (node, gap) => listener({ node, text: gap.before }),
+      matches: (node, gap, isNew) => node === (only ?? node) && (awaitsNew ? isNew : matches(gap)),
+      fire: (node, gap) =>
+        listener({ node, text: gap.before, ...(awaitsNew && gap.after && { after: gap.after }) }),
       error: entry && !delay ? errorOf(entry) : undefined,
-      isReached: false,
+      callsLeft: count,
     };
     this.#breakpoints.add(breakpoint);
     this.#countErrors();
@@ -79,23 +83,33 @@ export class DiskCalls {
     for (const machine of this.#machines) machine.armedDiskErrors = length;
   }
 
+  #isNew({ before, after }: CallGap, process: VirtualProcess): boolean {
+    const key = `${after}\0${before}`;
+    if (after === undefined || this.#seenGaps.has(key)) return false;
+    this.#seenGaps.add(key);
+    process.effect({ undo: () => this.#seenGaps.delete(key) });
+    return true;
+  }
+
   #stopAt(gap: CallGap, process: VirtualProcess): DiskError | undefined {
+    const isNew = this.#isNew(gap, process);
     if (this.#breakpoints.size === 0) return undefined;
     const { machine, simulation } = process;
-    const reached = [...this.#breakpoints].filter(
-      (one) => !one.isReached && one.matches(machine.name, gap),
+    const matching = [...this.#breakpoints].filter(
+      (one) => one.callsLeft > 0 && one.matches(machine.name, gap, isNew),
     );
-    if (reached.length === 0) return undefined;
+    const reached = matching.filter(({ callsLeft }) => callsLeft === 1);
     // A kill must keep the stores to mapped files up to this call, and no later ones.
     const { mappings } = machine.volume;
-    for (const mapping of mappings) mapping.collect();
-    for (const one of reached) {
-      one.isReached = true;
+    if (reached.length > 0) for (const mapping of mappings) mapping.collect();
+    for (const one of matching) {
+      one.callsLeft -= 1;
       process.effect({
         commit: () => simulation.harness.at(0, () => one.fire(machine.name, gap)),
-        undo: () => (one.isReached = false),
+        undo: () => (one.callsLeft += 1),
       });
     }
+    if (reached.length === 0) return undefined;
     process.block(postponedNs);
     process.effect({
       undo() {

@@ -3,6 +3,7 @@
 import { disk } from '#nemesis/disk';
 import { sourceOf, type Trigger, type TriggerSource } from '#nemesis/schedule/trigger';
 import { BadInput } from '#packages/core/errors';
+import { newCall } from '#packages/faulty-folder/model/calls';
 import { systems } from '../../systems/index.ts';
 import { known } from '../spec/known.ts';
 import { lackHere, possibleKinds } from '../spec/possible-faults.ts';
@@ -62,6 +63,11 @@ function whyUnobservable(
 export const eventNamesOf = (spec: TestSpec): readonly string[] =>
   systems.get(spec.system)?.protocol?.eventNames() ?? offerIn(spec)?.names ?? [];
 
+const whyNoNewCalls = ({ before }: Trigger, spec: TestSpec): string | undefined =>
+  before === newCall && !worldKindOf(spec).simulatorOf(known(systems, 'system', spec.system))
+    ? `"before": "${newCall}" is for simulated programs; name the call`
+    : undefined;
+
 function whyUnknown({ event }: Trigger, spec: TestSpec): string | undefined {
   if (event === undefined) return undefined;
   const names = eventNamesOf(spec);
@@ -80,7 +86,9 @@ export function refuseUnobservable(spec: TestSpec, isOnHosts = false): void {
       const trigger = entry[field];
       const reason =
         trigger &&
-        (whyUnobservable(sourceOf(trigger), spec, isOnHosts) ?? whyUnknown(trigger, spec));
+        (whyNoNewCalls(trigger, spec) ??
+          whyUnobservable(sourceOf(trigger), spec, isOnHosts) ??
+          whyUnknown(trigger, spec));
       if (reason !== undefined)
         throw new BadInput(`[${index}].${field} of the schedule: ${reason}`);
     }

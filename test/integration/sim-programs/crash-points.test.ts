@@ -4,10 +4,13 @@
  */
 
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import { stream } from '#packages/core/random/random';
 import { armedLate, deriveChain } from '#src/batch/hunt/crash-points/derive';
+import { upTo } from '#src/batch/hunt/generate/sampling';
 import { adapterFaultSpace } from '#src/batch/hunt/generate/swarm';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { trimmed } from '#src/batch/hunt/shrink/guesses';
 import { runProgram } from '#src/run/programs/run-program';
 import { hunt, readRepro, replayRepro } from '#src/sim-api';
 import { useWarmWorker } from '#test/support/warm-worker';
@@ -30,17 +33,25 @@ describe('crash points', () => {
   before(loadCompacting);
 
   it('a kill falls exactly between two calls', async () => {
-    const verdictAt = async (before, after) => {
-      const on = { before, ...(after && { after }) };
-      const spec = testOf('window', [at(on, { kind: 'kill' }, { at: 1000 })]);
-      return (await runSimulated(spec)).verdict.kind;
-    };
-    assert.equal(await verdictAt('any', 'remove'), 'failed');
-    assert.equal(await verdictAt('any', 'rename'), 'passed');
-    assert.equal(await verdictAt('rename'), 'failed');
+    const verdictAt = async (before) =>
+      (await runSimulated(testOf('window', [at({ before }, { kind: 'kill' }, { at: 1000 })])))
+        .verdict.kind;
     assert.equal(await verdictAt('remove snapshot'), 'passed');
     assert.equal(await verdictAt('rename snapshot'), 'failed');
     assert.equal(await verdictAt('fsync .'), 'passed');
+  });
+
+  it('kills at each new call in turn, and the shrinker names those calls', async () => {
+    const sweep = upTo(20).map((i) => at({ before: 'new', count: i + 1 }, { kind: 'kill' }));
+    const spec = { ...testOf('window', sweep), time: 4 };
+    const { verdict, history } = await runSimulated(spec);
+    assert.equal(verdict.kind, 'failed');
+    const [named] = trimmed({ ...spec, operations: [] }, history, Infinity, 0);
+    const calls = named.schedule.map(({ on }) => on);
+    assert.equal(new Set(calls.map((on) => JSON.stringify(on))).size, calls.length);
+    assert.ok(calls.some((on) => isDeepStrictEqual(on, window)));
+    const { schedule } = named;
+    assert.equal((await runSimulated({ ...spec, schedule })).verdict.kind, 'failed');
   });
 
   it('the event log omits the calls that a kill has undone', async () => {

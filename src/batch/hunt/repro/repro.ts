@@ -6,7 +6,7 @@
 import { statSync } from 'node:fs';
 import { z } from 'zod';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
-import { triggerTarget } from '#nemesis/schedule/trigger';
+import { awaitsNovelty, triggerTarget } from '#nemesis/schedule/trigger';
 import { BadInput } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { formatFields } from '#packages/core/format-fields';
@@ -239,10 +239,10 @@ export function readSimulatedRepro(path: string): Repro {
   );
 }
 
-/** A real cluster does not show its messages, so a fault that waits for one starts at its `at`. */
-function withoutMessageTrigger(entry: ScheduleEntry): ScheduleEntry {
+/** A real cluster shows no new messages or calls, so a fault that waits for one starts at `at`. */
+function withoutNoveltyTrigger(entry: ScheduleEntry): ScheduleEntry {
   const { on, ...timed } = entry;
-  if (on?.message === undefined) return entry;
+  if (on === undefined || !awaitsNovelty(on)) return entry;
   return entry.target === triggerTarget ? { ...timed, target: 'one' } : timed;
 }
 
@@ -259,6 +259,6 @@ export function realTestOf(repro: Pick<Repro, 'spec' | 'build'>): Repro['spec'] 
     JSON.stringify(entry)
       .match(/\bn\d+\b/g)
       ?.some((node) => spares.includes(node)) === true;
-  const schedule = spec.schedule.filter((entry) => !namesSpare(entry)).map(withoutMessageTrigger);
+  const schedule = spec.schedule.filter((entry) => !namesSpare(entry)).map(withoutNoveltyTrigger);
   return { ...spec, schedule, world: 'real' };
 }

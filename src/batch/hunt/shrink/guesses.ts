@@ -5,6 +5,8 @@
  * A `ScriptedTest` has a written list of operations, so that single ones can be removed.
  */
 
+import type { FaultEvent } from '#nemesis/schedule/player';
+import type { Schedule } from '#nemesis/schedule/schedule';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { Evidence } from '../../../run/outcome.ts';
@@ -33,6 +35,25 @@ export function guesses(test: ScriptedTest, evidence: Evidence | undefined): Scr
 }
 
 /**
+ * Returns the schedule with the names of the new disk calls at which its faults began. Their
+ * numbers would change with the removal of any earlier fault.
+ */
+function withNamedCalls(schedule: Schedule, history: History): Schedule {
+  const calls = new Map(
+    history.flatMap(({ process, value }) => {
+      const { index, trigger } = Object(process === 'nemesis' && value) as FaultEvent['value'];
+      return trigger?.after
+        ? [[index, { after: trigger.after, before: trigger.text }] as const]
+        : [];
+    }),
+  );
+  return schedule.map((entry, index) => {
+    const [{ count: _, ...on } = {}, call] = [entry.on, calls.get(index)];
+    return call ? { ...entry, on: { ...on, ...call } } : entry;
+  });
+}
+
+/**
  * Returns up to two tests without the faults that had not taken effect when the failure showed. The
  * first drops all of those. The second drops only the trailing ones, and is sure to repeat the
  * execution, because the random choices of a fault depend on its index. Both continue for
@@ -49,8 +70,9 @@ export function trimmed(
       outcome.kind === 'skipped' || begunNs > shownMs * 1e6 ? [] : index,
     ),
   );
-  const effective = test.schedule.filter((_, index) => played.has(index));
-  const prefix = test.schedule.slice(0, 1 + test.schedule.findLastIndex((_, i) => played.has(i)));
+  const named = withNamedCalls(test.schedule, history);
+  const effective = named.filter((_, index) => played.has(index));
+  const prefix = named.slice(0, 1 + named.findLastIndex((_, i) => played.has(i)));
   const endMs = Math.min(test.time * 1000, Math.ceil(shownMs + slackMs));
   const isEarly = shownMs < test.time * 1000 && test.finalChecks !== undefined;
   return (prefix.length > effective.length ? [effective, prefix] : [effective])
