@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import { SeedFailure } from '#packages/core/errors';
+import { isDiskError } from '#src/batch/hunt/generate/faults';
 import { planOf } from '#src/batch/hunt/generate/plan';
 import { episodesOf } from '#src/batch/hunt/generate/server-episodes';
 import { realTestOf } from '#src/batch/hunt/repro/repro';
@@ -14,7 +15,8 @@ const adapter = { name: system, command: () => ['kv'], connect: () => ({}), lead
 const subject = { system, workload: 'register' };
 const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
 
-const isStorage = ({ schedule }) => schedule.some(({ sequence }) => sequence === 'storage');
+const has = (name) => (spec) => spec.schedule.some(({ sequence }) => sequence === name);
+const [isStorage, isIo] = [has('storage'), has('io-faults')];
 
 describe("a server's search", () => {
   before(() => {
@@ -26,7 +28,7 @@ describe("a server's search", () => {
       const all = seeds.map((seed) => episodesOf(subject, seed));
       assert.deepEqual(
         all.map(({ length }) => length),
-        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 9 : 0)),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 10 : 0)),
       );
       const episodes = all.flat();
       assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
@@ -44,7 +46,7 @@ describe("a server's search", () => {
 
     it('of which most are small, and about half have only reactions', () => {
       const all = seeds.flatMap((seed) => episodesOf(subject, seed));
-      const episodes = all.filter((spec) => spec.sentinel && !isStorage(spec));
+      const episodes = all.filter((spec) => spec.sentinel && !isStorage(spec) && !isIo(spec));
       const share = (holds) => episodes.filter(holds).length / episodes.length;
       assert.ok(share(({ nodes }) => nodes === 3) > 0.5);
       const reactive = share(({ schedule }) =>
@@ -53,7 +55,7 @@ describe("a server's search", () => {
       assert.ok(reactive > 0.35 && reactive < 0.65, String(reactive));
     });
 
-    it('of which a third interrupt writes, and end with a crash of all nodes', () => {
+    it('of which three in ten interrupt writes, and end with a crash of all nodes', () => {
       for (const fixed of [
         {},
         { time: 1 },
@@ -62,7 +64,7 @@ describe("a server's search", () => {
       ]) {
         const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
         const episodes = all.filter(isStorage);
-        assert.equal(3 * episodes.length, all.length);
+        assert.equal(10 * episodes.length, 3 * all.length);
         for (const { schedule, time } of episodes) {
           const { at, fault, target } = schedule.at(-1);
           assert.deepEqual([at + 1, target], [Math.round(1000 * (fixed.time ?? time)), 'all']);
@@ -70,7 +72,41 @@ describe("a server's search", () => {
         }
       }
       const storage = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isStorage);
-      assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === 'any')));
+      assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === 'new')));
+    });
+
+    it('of which one in each search has I/O faults, with disk errors on a single node', () => {
+      const searches = seeds.map((seed) => episodesOf(subject, seed)).filter((all) => all.length);
+      for (const episodes of searches) {
+        const [{ schedule }, ...others] = episodes.filter(isIo);
+        const targets = schedule.filter(isDiskError).map(({ target }) => target);
+        assert.deepEqual([new Set(targets).size, others], [1, []]);
+        assert.ok(targets.length === 1 || /^n\d$/.test(targets[0]));
+      }
+    });
+
+    it('with a preload before their timed faults, unless limits can be lowered or the load is fixed', () => {
+      const limited = { ...subject, system: `${system}-with-limits` };
+      const hunt = { options: { snapshotEvery: [4, 1000] } };
+      const options = { snapshotEvery: 1000 };
+      addSystem({ ...adapter, options, hunt, name: limited.system }, `${limited.system}.ts`);
+      const preloaded = (of) =>
+        seeds.flatMap((seed) => episodesOf(of, seed)).filter(({ preload }) => preload);
+      for (const other of [limited, { ...subject, rate: 5 }, { ...subject, time: 9 }])
+        assert.deepEqual(preloaded(other), []);
+      assert.ok(preloaded(subject).length > 10);
+      for (const { schedule, preload } of preloaded(subject))
+        assert.ok(schedule.every(({ at, on }) => on?.before === 'new' || at >= preload.ms));
+    });
+
+    it('with padded values, if the server stores strings', () => {
+      const sizesOf = (stringWorkloads) =>
+        seeds
+          .flatMap((seed) => episodesOf({ ...subject, stringWorkloads }, seed))
+          .flatMap(({ workloadOptions }) => workloadOptions.valueSize ?? []);
+      assert.deepEqual(sizesOf([]), []);
+      const sizes = sizesOf(['register']);
+      assert.ok(sizes.some((size) => size > 8192) && sizes.every((size) => size <= 20_000));
     });
 
     it('of which one in each search has no request before its first fault', () => {
@@ -104,22 +140,24 @@ describe("a server's search", () => {
       assert.ok([1, 2, 3].every((count) => changesOfDeposed.includes(count)));
     });
 
-    it('whose repros a real cluster can run', () => {
-      const onMessages = seeds
-        .flatMap((seed) => episodesOf(subject, seed))
-        .map((spec) => ({ ...spec, schedule: spec.schedule.filter(({ on }) => on?.message) }))
-        .filter(({ schedule }) => schedule.length > 0);
-      assert.throws(
-        () => refuseUnobservable({ ...onMessages[0], world: 'real' }),
-        /"message" is for simulated programs/,
-      );
-      for (const spec of onMessages) {
-        const real = realTestOf({ spec });
-        assert.equal(real.schedule.length, spec.schedule.length);
-        refuseUnobservable(real);
-        validateSchedule(real.schedule, { nodes: nodesOf(real) });
-      }
-    });
+    for (const [source, refusal] of [
+      ['message', /"message" is for simulated programs/],
+      ['before', /"before": "new" is for simulated programs/],
+    ] as const)
+      it(`whose repros a real cluster can run without the trigger ${source}: new`, () => {
+        const isNew = ({ on }) => on?.[source] === 'new';
+        const specs = seeds
+          .flatMap((seed) => episodesOf(subject, seed))
+          .map((spec) => ({ ...spec, schedule: spec.schedule.filter(isNew) }))
+          .filter(({ schedule }) => schedule.length > 0);
+        assert.throws(() => refuseUnobservable({ ...specs[0], world: 'real' }), refusal);
+        for (const spec of specs) {
+          const real = realTestOf({ spec });
+          assert.equal(real.schedule.length, spec.schedule.length);
+          refuseUnobservable(real);
+          validateSchedule(real.schedule, { nodes: nodesOf(real) });
+        }
+      });
 
     it("that keep the user's size, duration and faults", () => {
       const fixed = { ...subject, nodes: 3, time: 9, nemesis: ['partition'] };

@@ -31,6 +31,26 @@ const bugs = {
       save({ after: commit, entries: [] });`,
     inStorage(({ fault }) => fault.style === 'refuse'),
   ],
+  'sends-unsaved-entry': [
+    /save\(\{\n {4}after: last\(\),[^;]*;/,
+    `try { $& } catch (error) {
+      if (!has('sends-unsaved-entry')) throw error;
+      const entries = [{ term, command: { key, value: 'unsaved' } }];
+      const message = { term, leader, prev_index: last(), prev_term: termAt(last()), entries, commit };
+      for (const peer in peers) call(peer, '/append', message);
+      return done([500]);
+    }`,
+    ({ sequence, fault }) => sequence === 'io-faults' && fault.kind === 'disk',
+  ],
+  'segment-without-header': [
+    /function save\(change\) \{/,
+    `const segment = \`\${dir}/segment\`;
+    if (existsSync(segment) && readFileSync(segment).length === 0) throw new Error('no header');
+    $&
+      if (has('segment-without-header') && last() >= 64 && !existsSync(segment))
+        appendFileSync(segment, 'header', { flush: true });`,
+    inStorage(({ on }) => on?.before === 'new'),
+  ],
 };
 
 describe("a server's episodes", () => {

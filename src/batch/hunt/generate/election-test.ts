@@ -19,6 +19,7 @@ import { fixedOptions } from './build.ts';
 import { compose, inTimeOrder } from './compose.ts';
 import { seesElections } from './election-sequences.ts';
 import { crashKinds } from './faults.ts';
+import { ioFaults } from './io-faults.ts';
 import { oneAfterAnother } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { depose } from './moves.ts';
@@ -26,7 +27,7 @@ import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts
 import { overlappingFaults } from './overlapping-faults.ts';
 import type { Plan } from './plan.ts';
 import { reactions } from './reactions.ts';
-import { between } from './sampling.ts';
+import { between, logUniform } from './sampling.ts';
 import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import {
   allows,
@@ -53,6 +54,11 @@ const latencies = [1 / 60, 1 / 25, 1 / 12, 1 / 6];
 const rates = [1, 1, 2, 2, 5];
 /** The least number of operations. With fewer, a test might have no successful write. */
 const minOperations = 30;
+/**
+ * The range of the operations in a preload. It spans the usual sizes of batches and the smallest of
+ * segments and caches. The largest cost half an episode.
+ */
+const preloads = { min: 24, max: 160 };
 /**
  * The times until which sequences start, if the test has no fixed duration. A long test amortizes
  * the start of its cluster, but its later faults may free a node that earlier ones left stuck.
@@ -147,6 +153,9 @@ interface Layout {
   readonly isEpisode: boolean;
   readonly isShort: boolean;
   readonly startsEmpty: boolean;
+  readonly hasIoFaults: boolean;
+  /** The time of the preload, which has no faults. */
+  readonly fromMs: number;
 }
 
 function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults {
@@ -190,19 +199,21 @@ function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults 
 
 /**
  * Draws an episode without sequences. Its cluster serves most of the time, so a reaction meets a
- * working protocol, and few later faults can free a node that it has left stuck.
+ * working protocol, and few later faults can free a node that it has left stuck. I/O faults take
+ * the place of most reactions.
  */
 function onlyReactions(random: Random, space: FaultSpace, layout: Layout): Faults {
-  const { fixedMs, hasOperations } = layout;
+  const { fixedMs, hasOperations, hasIoFaults } = layout;
   const endMs = fixedMs ?? Math.min(pick(random, durations.reactions) * space.t, maxDurationMs);
-  const pairs = between(random, 3, 5);
-  return { entries: reactions(random, space, { pairs, endMs, hasOperations }), endMs };
+  const pairs = hasIoFaults ? between(random, 0, 1) : between(random, 3, 5);
+  const reacting = reactions(random, space, { pairs, endMs, hasOperations });
+  return { entries: [...reacting, ...(hasIoFaults ? ioFaults(random, space, endMs) : [])], endMs };
 }
 
 /** Draws the sequences and reactions of a test, over slow links. */
 function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faults {
   const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
-  const isReactive = layout.isEpisode && random.below(2) === 0;
+  const isReactive = layout.isEpisode && (random.below(2) === 0 || layout.hasIoFaults);
   // Half of the operation tests have no crashes, because a restart would clear what an interrupted
   // operation has left in memory.
   const hasCrashes = isReactive || !layout.hasOperations || random.below(2) === 0;
@@ -215,7 +226,9 @@ function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faul
   const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
   const opening = layout.startsEmpty ? depose(random, { at: 0, target: 'leader' }, space) : [];
   const labelled = opening.map((entry) => ({ ...entry, sequence: 'empty-log' }));
-  return { entries: compose([slow, ...labelled, ...entries], space, endMs), endMs };
+  const all = compose([slow, ...labelled, ...entries], space, endMs);
+  const { fromMs } = layout;
+  return { entries: all.map((one) => ({ ...one, at: fromMs + one.at })), endMs: fromMs + endMs };
 }
 
 /**
@@ -305,13 +318,27 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
   const fixedMs = seconds && Math.floor(seconds * 1000);
   const hasOperations = name === 'operations' && spec.nodes > 2;
   const isShort = allows(space, 'maintenance') || hasOperations;
-  const { episode, startsEmpty = false } = plan.test;
-  const layout = { fixedMs, hasOperations, isEpisode: episode !== undefined, isShort, startsEmpty };
+  const { episode, startsEmpty = false, hasPreload } = plan.test;
+  const isLoadFree = (seconds ?? subject.rate) === undefined;
+  const preload =
+    hasPreload && isLoadFree
+      ? { operations: logUniform(random, preloads.min, preloads.max), ms: space.t }
+      : undefined;
+  const layout = {
+    fixedMs,
+    hasOperations,
+    isEpisode: episode !== undefined,
+    isShort,
+    startsEmpty,
+    hasIoFaults: episode === 'io' && spec.nodes > 2,
+    fromMs: preload?.ms ?? 0,
+  };
   const { entries, endMs } =
     episode === 'storage'
-      ? storageFaults(random, space, fixedMs, maxDurationMs)
+      ? storageFaults(random, space, layout, maxDurationMs)
       : protocolFaults(random, space, layout);
-  const planned = { ...spec, schedule: inTimeOrder(entries), time: endMs / 1000 };
+  const schedule = inTimeOrder(entries);
+  const planned = { ...spec, schedule, time: endMs / 1000, ...(preload && { preload }) };
   return {
     ...planned,
     ...loadOf(planned, plan, space.t, random),

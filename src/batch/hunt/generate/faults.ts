@@ -12,6 +12,14 @@ export const crashKinds: readonly FaultSpec[] = [{ kind: 'kill' }, blackout, tor
 export const crash = (random: Random): FaultSpec => pick(random, crashKinds);
 export const powerLoss = (random: Random): FaultSpec => pick(random, [blackout, tornWrite]);
 
+/** Draws a full disk, on which one call fails or all. */
+export const noSpace = (random: Random): FaultSpec => ({
+  kind: 'disk',
+  mode: 'error',
+  code: 'ENOSPC',
+  once: random.below(2) === 0,
+});
+
 /** A partition that drops all messages between its target and the other nodes. */
 export const isolate: FaultSpec = {
   kind: 'partition',

@@ -50,6 +50,9 @@ const connectionsPerSecondMax = 20;
  */
 const valueSizeMax = { ownIo: 8e6, dissentsIo: 4096 };
 
+/** The largest value of an episode. It exceeds a page, and most buffers of streams. */
+const episodeValueSizeMax = 20_000;
+
 /** A test pads at least about this many values, so that some are read. */
 const paddedValuesMin = 6;
 
@@ -138,7 +141,12 @@ function bytesAllowed(spec: TestSpec): number {
  * Pads some of the test's values. At least half stay small, so that a server that refuses the large
  * ones is still tested.
  */
-function largeValues(spec: TestSpec, random: Random, subject: HuntSubject, isHuge = false) {
+function largeValues(
+  spec: TestSpec,
+  random: Random,
+  subject: HuntSubject,
+  { isHuge = false, sizeMax = Infinity } = {},
+) {
   const { workload, workloadOptions: options } = spec;
   if (subject.oddValues === true || 'valueSize' in options || !takesStrings(subject, workload))
     return {};
@@ -146,7 +154,7 @@ function largeValues(spec: TestSpec, random: Random, subject: HuntSubject, isHug
   const writes = (operationsOf(spec) * (1 + steps)) / 4;
   const bytes = budgets[spec.world].bytes / copiesOf(spec) / meanLength;
   const largest = hasOwnIo(spec.system) ? valueSizeMax.ownIo : valueSizeMax.dissentsIo;
-  const most = Math.max(256, Math.min(largest, bytes / paddedValuesMin));
+  const most = Math.max(256, Math.min(largest, sizeMax, bytes / paddedValuesMin));
   const isReal = worldKindOf(spec).hasHosts;
   const size = (): number =>
     Math.min(logUniform(random, isHuge ? most : 256, most), valueSizeWithin(bytesAllowed(spec)));
@@ -162,6 +170,12 @@ function largeValues(spec: TestSpec, random: Random, subject: HuntSubject, isHug
   const workloadOptions = { valueSize, paddedShare, ...options };
   const fits = shippedWorkloads.get(workload)?.options.safeParse(workloadOptions).success;
   return fits === true ? { workloadOptions, oddValues: false } : {};
+}
+
+/** Returns an episode with some padded values, if its system stores them. */
+export function withPaddedValues(spec: TestSpec, subject: HuntSubject): TestSpec {
+  const random = independentStream(spec.seed, 'magnitudes/large-values');
+  return { ...spec, ...largeValues(spec, random, subject, { sizeMax: episodeValueSizeMax }) };
 }
 
 const bursts: Variation = ({ time }, random) => {
@@ -190,7 +204,7 @@ const shortConnections: Variation = (spec, random, subject) => {
 const variations: readonly (readonly [SituationName, Variation])[] = [
   ['magnitudes', declaredMagnitudes],
   ['many-clients', manyClients],
-  ['huge-values', (...given) => largeValues(...given, true)],
+  ['huge-values', (...given) => largeValues(...given, { isHuge: true })],
   ['large-values', largeValues],
   ['bursts', bursts],
   ['short-connections', shortConnections],

@@ -18,17 +18,17 @@ import { allows, canCrash, type FaultSpace } from './space.ts';
 type Move = (random: Random, anchor: Anchor, space: FaultSpace) => ScheduleEntry[];
 
 /**
- * What a move may follow: a write or any call to the disk, a protocol event, the first message of a
- * shape, or only the time.
+ * What a move may follow: a write or any call to the disk, a new kind of such a call, a protocol
+ * event, the first message of a shape, or only the time.
  */
-export type TriggerKind = 'write' | 'disk' | 'event' | 'message' | 'time';
+export type TriggerKind = 'write' | 'disk' | 'call' | 'event' | 'message' | 'time';
 
 /**
  * The triggers of each kind of move, repeated as weights. A crash matters most while a write is
  * not yet durable, and a partition during an exchange. An operation needs only a leader.
  */
 const triggerKinds = {
-  crash: ['write', 'disk', 'event', 'message'],
+  crash: ['write', 'disk', 'call', 'event', 'message'],
   partition: ['event', 'message', 'message', 'write', 'time'],
   operation: ['time', 'time', 'event'],
 } as const;

@@ -51,6 +51,11 @@ export const optionTurns = (subject: HuntSubject, space: HuntSpace): number =>
     ...Object.values(space.options ?? {}).map(({ length }) => length),
   );
 
+/** Whether tests can lower any of the server's thresholds. */
+export const hasLowerLimits = (subject: HuntSubject, space: HuntSpace): boolean =>
+  unfixedLimits(subject, space).length > 0 ||
+  Object.keys(space.options ?? {}).some(isSnapshotOption);
+
 /** A test's place in the rotation of option values. Each `series` is an independent rotation. */
 interface OptionDraw extends Pick<TestSettings, 'limits'> {
   readonly turn: number;

@@ -8,6 +8,7 @@
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
+import { newCall } from '#packages/faulty-folder/model/calls';
 import { isolate } from './faults.ts';
 import { chooseMove, type TriggerKind } from './moves.ts';
 import { between, upTo } from './sampling.ts';
@@ -15,13 +16,14 @@ import type { FaultSpace } from './space.ts';
 
 /**
  * Draws a trigger of this kind. It is undefined for a move at a random time, and if the system
- * shows no such step. The first message of a shape marks a rare exchange, such as that of a
+ * shows no such step. A new message or disk call marks a rare step, such as the transfer of a
  * snapshot.
  */
 function chooseStep(random: Random, trigger: TriggerKind, { triggers }: FaultSpace) {
   const steps: Record<TriggerKind, readonly Trigger[]> = {
     write: triggers.filter(({ disk }) => disk === 'write'),
     disk: triggers.filter(({ disk }) => disk !== undefined),
+    call: [1, 2, 3, 4].map((count) => ({ before: newCall, count })),
     event: triggers.filter(({ event }) => event !== undefined),
     message: [1, 1, 2, 3].map((count) => ({ message: 'new', count })),
     time: [],

@@ -1,10 +1,11 @@
 /**
  * Generates the episodes that a seed searches before an election or operation test of a server. A
- * protocol episode is a short test of either kind, with reactions to the nodes' steps, and a
- * storage episode interrupts their writes. Both omit what makes those tests costly: the dimensions
- * of `oneIn`, and all final checks but `survivors`.
+ * protocol episode is a short test of either kind, with reactions to the nodes' steps. A storage
+ * episode interrupts their writes, and an I/O episode makes their calls fail or time out. All omit
+ * what makes those tests costly: most dimensions of `oneIn`, and all final checks but `survivors`.
  */
 
+import { independentStream } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { mixName } from '../../../sim/mix.ts';
 import { hasOwnIo } from '../../../systems/index.ts';
@@ -13,6 +14,8 @@ import { isElectionLayout, type TestSettings } from '../situations/situation.ts'
 import type { ProbedSubject } from '../subject.ts';
 import { crashKinds } from './faults.ts';
 import { withFinalChecks } from './final-checks.ts';
+import { withPaddedValues } from './magnitudes.ts';
+import { hasLowerLimits } from './option-values.ts';
 import { huntPlanOf, type Plan, planOf } from './plan.ts';
 import { scheduledTest } from './program.ts';
 import { upTo } from './sampling.ts';
@@ -58,10 +61,21 @@ function withoutSetUp(test: TestSpec): TestSpec {
   return { ...spec, ...(sim && { sim: { ...sim, skipsLeftoverCheck: true } }) };
 }
 
+/**
+ * A server with thresholds that tests can lower needs no preload. Any other gets one in two of
+ * three episodes. Padded values often take other paths to disks and peers.
+ */
 function episodeOf(plan: Plan, turn: number, settings: TestSettings, seed: number): TestSpec {
-  const test = { ...plan.test, ...settings, finalChecks: { survivors: 1 } };
+  const { subject, space = {}, required } = plan;
+  const random = independentStream(seed, 'episode');
+  const mayPreload = !settings.startsEmpty && !hasLowerLimits(subject, space);
+  const hasPreload = random.below(3) > 0 && mayPreload;
+  const test = { ...plan.test, ...settings, hasPreload, finalChecks: { survivors: 1 } };
   const episode = { ...plan, turn, test, has: () => false };
-  const spec = scheduledTest(episode, seed);
+  const paddedOneIn = settings.episode === 'storage' ? 2 : 3;
+  const isPadded = random.below(paddedOneIn) === 0 && required.includes('large-values');
+  const drawn = scheduledTest(episode, seed);
+  const spec = isPadded ? withPaddedValues(drawn, subject) : drawn;
   return withFinalChecks(test.startsEmpty ? withoutSetUp(spec) : spec, episode);
 }
 
@@ -95,6 +109,12 @@ function storageEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   return episodeOf(plan, turn, settings, seed);
 }
 
+/** It has no membership changes, after which the cluster might not be able to spare a node. */
+function ioEpisode(plan: Plan, turn: number, seed: number): TestSpec {
+  const settings: TestSettings = { episode: 'io', size: 'replicated', limits: 'lowest' };
+  return episodeOf({ ...plan, name: 'elections' }, turn, settings, seed);
+}
+
 /**
  * Returns the episodes of a seed. Only a user's server has any, because the known bugs of shipped
  * ones are in their storage, and only if its cluster and its clients start cheaply.
@@ -111,8 +131,10 @@ export function episodesOf(subject: ProbedSubject, seed: number): TestSpec[] {
     );
   const canCrash = crashKinds.some(({ kind }) => plan.kinds.includes(kind));
   const storage = drawn('storage', canCrash ? storageEpisodes : 0, storageEpisode);
-  // A storage episode follows the first protocol episode, and then every second one.
+  const io = drawn('io', 1, ioEpisode);
+  // The other kinds follow the first protocol episodes, so that even a short hunt has each.
+  const others = [...storage.slice(0, 1), ...io, ...storage.slice(1)];
   return drawn('episode', protocolEpisodes, protocolEpisode).flatMap((one, i) =>
-    [one, storage[i / 2] ?? []].flat(),
+    [one, others[i] ?? []].flat(),
   );
 }

@@ -7,12 +7,12 @@
  */
 
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
-import type { Trigger } from '#nemesis/schedule/trigger';
+import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { anyCall } from '#packages/faulty-folder/model/calls';
+import { newCall } from '#packages/faulty-folder/model/calls';
 import { compose } from './compose.ts';
-import { crash, isolate, noClients, powerLoss, refuse, tornWrite } from './faults.ts';
+import { crash, isolate, noClients, noSpace, powerLoss, refuse, tornWrite } from './faults.ts';
 import { depose } from './moves.ts';
 import { between, upTo } from './sampling.ts';
 import { endOf } from './sequence.ts';
@@ -113,40 +113,40 @@ const outageInSync: Draw = (random, at, space) => {
 const deposition: Draw = (random, at, space) => depose(random, { at, target: 'leader' }, space);
 
 /**
- * The moments at which an update of several calls is incomplete: a file is empty or gone, or its
- * replacement is not yet in place or not yet durable.
+ * A node has several torn writes, because only one in four leaves a part of a small record. They
+ * are counted, since entries at different times would all fire at the first write after a pause.
  */
-const gaps: readonly Trigger[] = [
-  ...['create', 'truncate', 'truncate', 'remove', 'rename'].map((after) => ({
-    after,
-    before: anyCall,
-  })),
-  { before: 'rename' },
-];
-
-/** Each node crashes at its next gap of a kind. In half of the draws, all have the same kind. */
-const crashesInGaps: Draw = (random, at, { nodes }) => {
-  const common = random.below(2) === 0 ? pick(random, gaps) : undefined;
-  return nodes.map((node) => {
-    const on = { ...(common ?? pick(random, gaps)), node };
-    return { at, on, for: 1, fault: crash(random), target: node };
-  });
-};
-
-/** A node has several torn writes, because only one in four leaves a part of a small record. */
 const tornWrites: Draw = (random, at, space) => {
   const node = pick(random, space.nodes);
   return upTo(5).map((i) => {
-    const on = duringSync(random, node, space);
-    return { at: at + Math.ceil((i * space.t) / 2), on, for: 1, fault: tornWrite, target: node };
+    const on = { ...duringSync(random, node, space), count: 1 + 4 * i };
+    return { at, on, for: 1, fault: tornWrite, target: node };
   });
 };
 
 /** A server may stop after a disk error until it restarts, so only one node gets any. */
-const fullDisk: Draw = (random, at, { t, nodes }) => {
-  const fault = { kind: 'disk', mode: 'error', code: 'ENOSPC', once: random.below(2) === 0 };
-  return [{ at, for: t, fault, target: pick(random, nodes) }];
-};
+const fullDisk: Draw = (random, at, { t, nodes }) => [
+  { at, for: t, fault: noSpace(random), target: pick(random, nodes) },
+];
+
+/** A small server has about 20 pairs of consecutive disk calls. */
+const sweptCallsMax = 32;
+
+/**
+ * Crashes nodes at most of their new disk calls, from the start. A node that repeats an interrupted
+ * update gets one call further each time, so even a rare update is cut short at every step. Most
+ * crashes are kills, because a power loss may undo the steps whose order is wrong.
+ */
+const sweep: Draw = (random, at) =>
+  upTo(sweptCallsMax)
+    .filter(() => random.below(4) > 0)
+    .map((i) => ({
+      at,
+      on: { before: newCall, count: i + 1 },
+      for: 1,
+      fault: random.below(2) === 0 ? { kind: 'kill' } : crash(random),
+      target: triggerTarget,
+    }));
 
 /**
  * Draws a round. A deposition or an outage makes nodes write what they seldom do: votes,
@@ -165,10 +165,9 @@ const round: Draw = (random, at, space) => {
   const last = disturbance.at(-1);
   const endAt = last ? last.at + last.for - 1 : at;
   const interruptions = weighted(random, [
-    [crashesInGaps, 4],
     [tornWrites, allows(space, 'power-loss') ? 2 : 0],
     [fullDisk, allows(space, 'disk') ? 1 : 0],
-    [nothing, 1],
+    [nothing, 3],
   ])(random, pick(random, [at, endAt]), space);
   return [...disturbance, ...interruptions];
 };
@@ -185,14 +184,17 @@ const rounds = 2;
 /** The election timeouts after a round, in which the cluster elects a leader and serves. */
 const pause = 2;
 
+/** One episode in this many has no sweep, so that some bugs have time to reach a client. */
+const undisturbedOneIn = 3;
+
 /**
  * Draws the faults of a storage episode, and the time at which its workload ends: at `fixedMs`, or
- * else after the rounds that fit into `maxMs`.
+ * else after the rounds that fit into `maxMs`. Only the sweep begins before `fromMs`.
  */
 export function storageFaults(
   random: Random,
   given: FaultSpace,
-  fixedMs: number | undefined,
+  { fromMs, fixedMs }: { readonly fromMs: number; readonly fixedMs: number | undefined },
   maxMs: number,
 ): { readonly entries: Schedule; readonly endMs: number } {
   const { t, nodes } = given;
@@ -200,8 +202,10 @@ export function storageFaults(
   const syncMs = new Map(nodes.map((node) => [node, allows(given, 'disk') ? drawSyncMs() : 1]));
   const space = { ...given, syncMs };
   const lastMs = Math.ceil(maxLag * t);
-  const entries: ScheduleEntry[] = [];
-  let at = between(random, t / 2, t);
+  // The calls of plain appends pass first, so that the sweep does not end a preload at once.
+  const swept = random.below(undisturbedOneIn) > 0 ? sweep : nothing;
+  const entries = [...swept(random, Math.ceil(fromMs / 10), space)];
+  let at = fromMs + between(random, t / 2, t);
   for (let left = fixedMs ? Infinity : rounds; left > 0; left -= 1) {
     const drawn = round(random, at, space);
     const nextAt = Math.max(at, endOf(drawn)) + pause * t;
@@ -212,7 +216,7 @@ export function storageFaults(
   const endMs = fixedMs ?? at + lastMs;
   entries.push(...outage(random, endMs - 1, space));
   const slowDisks = [...syncMs].map(([target, fsyncMs]) => {
-    return { at: 0, for: endMs, fault: { kind: 'disk', mode: 'slow', fsyncMs }, target };
+    return { at: fromMs, for: endMs, fault: { kind: 'disk', mode: 'slow', fsyncMs }, target };
   });
   const labelled = entries.map((entry) => ({ ...entry, sequence: 'storage' }));
   return { entries: compose([...slowDisks, ...labelled], space, endMs), endMs };

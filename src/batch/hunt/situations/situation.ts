@@ -62,11 +62,13 @@ export interface TestSettings {
   readonly bytes?: number;
   /**
    * Set for an episode of a server's search, which is shorter than an election test. Its faults aim
-   * at the protocol or at the nodes' storage.
+   * at the protocol, at the nodes' storage, or at their handling of I/O errors and timeouts.
    */
-  readonly episode?: 'protocol' | 'storage';
+  readonly episode?: 'protocol' | 'storage' | 'io';
   /** Whether a protocol episode deposes its first leader before any request has succeeded. */
   readonly startsEmpty?: true;
+  /** Whether an episode fills the logs before its faults. */
+  readonly hasPreload?: boolean;
   /** The disk profile, unless the user has chosen one. */
   readonly diskProfile?: DiskProfile;
   /**

@@ -1,0 +1,71 @@
+/**
+ * The faults of an episode that make a server's own I/O fail or time out. Partitions and crashes
+ * seldom reach that code: a peer that is cut off acknowledges no bytes, and one that is killed
+ * resets its connections. Such an episode has few other faults, because a restart would free a node
+ * whose I/O is stuck.
+ *
+ * `t` is the election timeout in ms.
+ */
+
+import type { Schedule } from '#nemesis/schedule/schedule';
+import { triggerTarget } from '#nemesis/schedule/trigger';
+import { pick, type Random } from '#packages/core/random/random';
+import { hold, noSpace, powerLoss } from './faults.ts';
+import { between, upTo } from './sampling.ts';
+import { afterwards } from './sequence.ts';
+import type { FaultSpace } from './space.ts';
+
+/** Draws faults that begin at `at`. */
+type Draw = (random: Random, at: number, space: FaultSpace) => Schedule;
+
+const pause = { kind: 'pause' };
+
+/** The leader's kernel acknowledges requests, and their responses come after any timeout. */
+const hungLeader: Draw = (random, at, { t }) => [
+  { at, for: between(random, t, 4 * t), fault: pause, target: 'leader' },
+];
+
+/** A node hangs in a write and then loses power, so its peers wait on half-open connections. */
+const hangAndReboot: Draw = (random, at, { t }) => {
+  const on = { disk: 'write', count: between(random, 1, 3) } as const;
+  const [anchor, ms] = [{ at, on, target: triggerTarget }, between(random, t / 2, t)];
+  return [
+    { ...anchor, for: ms + 1, fault: pause },
+    { ...afterwards(anchor, ms), for: 1, fault: powerLoss(random) },
+  ];
+};
+
+/** A single connection times out, while the others may keep the leader in office. */
+const stalledConnection: Draw = (random, at, { t, holdsConnections }) => {
+  const fault = { ...hold, direction: 'out', ...(holdsConnections && { connections: 'one' }) };
+  return [{ at, for: between(random, 2 * t, 5 * t), fault, target: 'leader' }];
+};
+
+/**
+ * A server may stop after a disk error until it restarts, so the errors strike either the leader
+ * once, or one node three times.
+ */
+function diskErrors(random: Random, { t, nodes }: FaultSpace, endMs: number): Schedule {
+  const targets = pick(random, [['leader'], Array<string>(3).fill(pick(random, nodes))]);
+  return targets.map((target) => ({
+    at: random.below(endMs),
+    for: between(random, t / 2, t),
+    fault: noSpace(random),
+    target,
+  }));
+}
+
+/** Draws disk errors and a few stalls, for a workload that ends at `endMs`. */
+export function ioFaults(random: Random, space: FaultSpace, endMs: number): Schedule {
+  const stalls = upTo(between(random, 2, 4)).flatMap(() =>
+    pick(random, [hungLeader, hangAndReboot, hangAndReboot, stalledConnection, stalledConnection])(
+      random,
+      random.below(endMs),
+      space,
+    ),
+  );
+  return [...stalls, ...diskErrors(random, space, endMs)].map((entry) => ({
+    ...entry,
+    sequence: 'io-faults',
+  }));
+}
