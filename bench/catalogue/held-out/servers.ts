@@ -321,7 +321,7 @@ const preVote: readonly Edit[] = [
 ];
 
 /**
- * Reads bypass the log. A read waits until a quorum has answered a later round of pings, and until
+ * Reads bypass the log. A read waits until a quorum has served a later round of pings, and until
  * the leader has committed an entry of its term, for which it appends a no-op.
  */
 const readIndex: readonly Edit[] = [
