@@ -134,7 +134,7 @@ export const fieldTexts: Readonly<Record<string, Readonly<Record<string, string>
     config:
       'Files to write into the data directory after `init`: names, and contents with placeholders.',
     ready:
-      '`(at)` returns whether a started node is ready; an exception means no. It must not depend on other nodes. If omitted, the client or a peer port must accept a connection. In YAML, a [status request](adapter-reference.md#status-requests).',
+      '`(at)` returns whether a started node is ready; an exception means no. It must not depend on other nodes. If omitted, the client or a peer port must accept a connection; in simulation, it need only listen. In YAML, a [status request](adapter-reference.md#status-requests).',
     joined:
       '`(at)` returns whether a ready node has joined the cluster, or rejoined it after a restart; an exception means no. See [Bootstrap and rejoining](adapter-features.md#bootstrap-and-rejoining). In YAML, a [status request](adapter-reference.md#status-requests).',
     sigterm:

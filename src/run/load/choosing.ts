@@ -27,9 +27,10 @@ export interface Placement {
 }
 
 /** Returns the context with only the clients of these nodes. */
-export const atNodes = (whole: Context, nodes: readonly string[], { nodeOf }: Placement): Context =>
+export const atNodes = (whole: Context, nodes: readonly string[], placement: Placement): Context =>
   choosing(whole, (context, filter) =>
     context.someFree(
-      (one) => one !== 'nemesis' && nodes.includes(nodeOf(one)) && filter?.(one) !== false,
+      (one) =>
+        one !== 'nemesis' && nodes.includes(placement.nodeOf(one)) && filter?.(one) !== false,
     ),
   );

@@ -171,7 +171,9 @@ describe('the name of a disk call', () => {
     const check = (on) => () =>
       validateSchedule([{ at: 0, on, for: 1, fault: 'kill', target: 'n1' }], {});
     assert.throws(check({ before: 'open log' }), /an operation \(create/);
-    assert.throws(check({ log: 'x', after: 'start' }), /only with "before"/);
+    for (const on of [{ log: 'x' }, { before: 'new' }])
+      assert.throws(check({ ...on, after: 'start' }), /only with a "before" that names a call/);
+    assert.doesNotThrow(check({ before: 'new', count: 2 }));
     assert.throws(check({ before: 'write log', count: 2 }), /first matching call/);
   });
 });
