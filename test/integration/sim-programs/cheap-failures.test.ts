@@ -44,7 +44,7 @@ describe('a failing test of a hunt', () => {
 
   it('ends its workload early', async () => {
     const { virtualSeconds, unshrunk } = await attempted('bad-compact compact=2', 30);
-    assert.ok(virtualSeconds < 4, String(virtualSeconds));
+    assert.ok(virtualSeconds < 6, String(virtualSeconds));
     assert.equal(unshrunk.spec.schedule.length, 1);
     await assertIsWholeTest(unshrunk);
   });

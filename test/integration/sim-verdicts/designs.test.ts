@@ -152,8 +152,8 @@ describe('designs of Raft and Paxos', () => {
   describe('the final check replication', () => {
     const outage = { schedule: [kill('n3', 100, 2500)], time: 3 };
     const checked = { ...outage, finalChecks: ['replication'] };
-    const observed = async (switches, request = checked) => {
-      const tested = await run(design(switches), request);
+    const observed = async (switches, request = checked, seed = 1) => {
+      const tested = await run(design(switches), request, seed);
       assert.equal(textOf(tested), 'passed');
       return tested.claims.find(({ name }) => name === 'replication').observation;
     };
@@ -185,8 +185,12 @@ describe('designs of Raft and Paxos', () => {
 
     it('accepts a replica that learns without storing, or only on demand', async () => {
       for (const more of ['multi+leader+no-index', 'short-decisions']) {
-        const { counts } = await observed(`paxos+logs+thrifty+volatile-decisions+${more}`);
-        assert.equal(counts.outages, 3, more);
+        const switches = `paxos+logs+thrifty+volatile-decisions+${more}`;
+        // In some runs every replica happens to store the write, and no outage is needed.
+        let outages: number | undefined;
+        for (let seed = 1; seed <= 4 && outages === undefined; seed += 1)
+          ({ outages } = (await observed(switches, checked, seed)).counts);
+        assert.equal(outages, 3, more);
       }
     });
 
