@@ -4,7 +4,12 @@
  */
 
 import { z } from 'zod';
-import { callOperations, newCall, processStart } from '#packages/faulty-folder/model/calls';
+import {
+  anyCall,
+  callOperations,
+  newCall,
+  processStart,
+} from '#packages/faulty-folder/model/calls';
 import type { Node } from '../world/world.ts';
 import type { Clock } from './clock.ts';
 
@@ -22,8 +27,8 @@ function checkPattern(pattern: string, context: z.RefinementCtx): void {
   }
 }
 
-const callPattern = `(${callOperations.join('|')}) .+`;
-const callExample = `an operation (${callOperations.join(', ')}) and a file, such as "fsync wal/*.log"`;
+const callPattern = `(${anyCall}|(${callOperations.join('|')})( .+)?)`;
+const callExample = `"${anyCall}", or an operation (${callOperations.join(', ')}) and perhaps a file, such as "fsync wal/*.log"`;
 
 export const triggerSchema = z
   .strictObject({
@@ -42,14 +47,14 @@ export const triggerSchema = z
       .describe('a message between nodes that is the first of its shape in the test'),
     before: z
       .string()
-      .regex(new RegExp(`^(${newCall}|${callPattern})$`, 's'), `"${newCall}", or ${callExample}`)
+      .regex(new RegExp(`^(${newCall}|${callPattern})$`, 's'), `"${newCall}", ${callExample}`)
       .optional()
       .describe('a disk call that is about to be made, such as "rename snapshot", or a "new" one'),
     after: z
       .string()
       .regex(
         new RegExp(`^(${processStart}|${callPattern})$`, 's'),
-        `"${processStart}", or ${callExample}`,
+        `"${processStart}", ${callExample}`,
       )
       .optional()
       .describe("with `before`: the node's previous disk call"),

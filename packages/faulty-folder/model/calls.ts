@@ -9,6 +9,9 @@ export type CallOperation = (typeof callOperations)[number];
 /** Stands for the predecessor of a process's first call. */
 export const processStart = 'start';
 
+/** The pattern that matches every call. */
+export const anyCall = 'any';
+
 /** The pattern of a call that no node has yet made after the same previous call. */
 export const newCall = 'new';
 
@@ -47,8 +50,16 @@ export function callName(operation: CallOperation, path: string): string {
   return `${operation} ${latest.masked}`;
 }
 
-/** The pattern may contain literal file names. */
+/** The pattern may contain a literal file name, or be only an operation, on any file. */
+function callMatcher(pattern = anyCall): (call: string | undefined) => boolean {
+  if (pattern === anyCall) return () => true;
+  const masked = maskNames(pattern);
+  if (callOperations.some((operation) => operation === pattern))
+    return (call) => call?.startsWith(`${pattern} `) === true;
+  return (call) => call === masked;
+}
+
 export function gapMatcher(pattern: CallGap): (gap: CallGap) => boolean {
-  const [before, after] = [maskNames(pattern.before), pattern.after && maskNames(pattern.after)];
-  return (gap) => gap.before === before && (after === undefined || gap.after === after);
+  const [isBefore, isAfter] = [callMatcher(pattern.before), callMatcher(pattern.after)];
+  return (gap) => isBefore(gap.before) && isAfter(gap.after);
 }

@@ -72,7 +72,8 @@ describe("a server's search", () => {
         }
       }
       const storage = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isStorage);
-      assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === 'new')));
+      for (const before of ['any', 'new'])
+        assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === before)));
     });
 
     it('of which one in each search has I/O faults, with disk errors on a single node', () => {

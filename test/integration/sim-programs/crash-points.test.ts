@@ -33,9 +33,14 @@ describe('crash points', () => {
   before(loadCompacting);
 
   it('a kill falls exactly between two calls', async () => {
-    const verdictAt = async (before) =>
-      (await runSimulated(testOf('window', [at({ before }, { kind: 'kill' }, { at: 1000 })])))
-        .verdict.kind;
+    const verdictAt = async (before, after) => {
+      const on = { before, ...(after && { after }) };
+      const spec = testOf('window', [at(on, { kind: 'kill' }, { at: 1000 })]);
+      return (await runSimulated(spec)).verdict.kind;
+    };
+    assert.equal(await verdictAt('any', 'remove'), 'failed');
+    assert.equal(await verdictAt('any', 'rename'), 'passed');
+    assert.equal(await verdictAt('rename'), 'failed');
     assert.equal(await verdictAt('remove snapshot'), 'passed');
     assert.equal(await verdictAt('rename snapshot'), 'failed');
     assert.equal(await verdictAt('fsync .'), 'passed');

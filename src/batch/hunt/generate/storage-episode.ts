@@ -10,7 +10,7 @@ import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { newCall } from '#packages/faulty-folder/model/calls';
+import { anyCall, newCall } from '#packages/faulty-folder/model/calls';
 import { compose } from './compose.ts';
 import { crash, isolate, noClients, noSpace, powerLoss, refuse, tornWrite } from './faults.ts';
 import { depose } from './moves.ts';
@@ -113,6 +113,30 @@ const outageInSync: Draw = (random, at, space) => {
 const deposition: Draw = (random, at, space) => depose(random, { at, target: 'leader' }, space);
 
 /**
+ * The moments at which an update of several calls is incomplete: a file is empty or gone, or its
+ * replacement is not yet in place or not yet durable.
+ */
+const gaps: readonly Trigger[] = [
+  ...['create', 'truncate', 'truncate', 'remove', 'rename'].map((after) => ({
+    after,
+    before: anyCall,
+  })),
+  { before: 'rename' },
+];
+
+/**
+ * Each node crashes at its next gap of a kind. In half of the draws, all have the same kind, so
+ * that no peer can repair the damage. A sweep strikes only one node at each gap.
+ */
+const crashesInGaps: Draw = (random, at, { nodes }) => {
+  const common = random.below(2) === 0 ? pick(random, gaps) : undefined;
+  return nodes.map((node) => {
+    const on = { ...(common ?? pick(random, gaps)), node };
+    return { at, on, for: 1, fault: crash(random), target: node };
+  });
+};
+
+/**
  * A node has several torn writes, because only one in four leaves a part of a small record. They
  * are counted, since entries at different times would all fire at the first write after a pause.
  */
@@ -165,9 +189,10 @@ const round: Draw = (random, at, space) => {
   const last = disturbance.at(-1);
   const endAt = last ? last.at + last.for - 1 : at;
   const interruptions = weighted(random, [
+    [crashesInGaps, 4],
     [tornWrites, allows(space, 'power-loss') ? 2 : 0],
     [fullDisk, allows(space, 'disk') ? 1 : 0],
-    [nothing, 3],
+    [nothing, 1],
   ])(random, pick(random, [at, endAt]), space);
   return [...disturbance, ...interruptions];
 };
