@@ -41,7 +41,12 @@ export async function formatOf(system: string): Promise<LiveFormat> {
 
 /** Undefined if it cannot be simulated, which the hunt's own tests will report. */
 export const capturedRun = (spec: TestSpec): Promise<SimulatedRun | undefined> =>
-  simulate(spec, { core: 'some', captures: true, purpose: 'inference' }).catch((error: unknown) => {
+  simulate(spec, {
+    core: 'some',
+    captures: true,
+    usesCheckpoints: true,
+    purpose: 'inference',
+  }).catch((error: unknown) => {
     if ([BadInput, HarnessFailure, Undecided].some((one) => error instanceof one)) return undefined;
     throw error;
   });
