@@ -2,18 +2,24 @@ import assert from 'node:assert/strict';
 import { isRevisionDue, revisedInference } from '#src/run/messages/infer/revise';
 
 describe('a revision of an inferred mapping', () => {
-  // No such system exists, so a repetition of its test would fail.
   const spec = Object({ system: 'never-repeated', inferred: { messages: {} } });
 
   it('uses the messages of the first, third and ninth test, without repeating them', async () => {
-    const due = [];
+    const [due, read] = [[], []];
     for (let test = 1; test <= 10; test += 1) {
-      const captured = isRevisionDue(spec) ? { writes: [] } : undefined;
+      const capture = {
+        get writes() {
+          read.push(test);
+          return [];
+        },
+      };
+      const captured = isRevisionDue(spec) ? capture : undefined;
       if (captured) due.push(test);
       const invariants = { messages: { inferred: { outlines: [test] } } };
       await revisedInference(spec, Object({ invariants, verdict: { kind: 'passed' }, captured }));
     }
     assert.deepEqual(due, [1, 3, 9]);
+    assert.deepEqual(read, due);
   });
 
   it('leaves the checkpoint of a shared start to its tests', () => {

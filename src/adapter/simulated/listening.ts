@@ -1,6 +1,6 @@
 /**
  * The default readiness check of a simulated node. It asks the simulated kernel for a listener,
- * because connections for polls would outnumber those of the clients, and many servers start a
+ * because connections for polls would be about as many as all others, and many servers start a
  * thread for each.
  */
 

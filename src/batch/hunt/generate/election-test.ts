@@ -154,7 +154,7 @@ interface Layout {
   readonly isShort: boolean;
   readonly startsEmpty: boolean;
   readonly hasIoFaults: boolean;
-  /** The time of the preload, which has no faults. */
+  /** The duration of the preload, during which only a sweep's crashes occur. */
   readonly fromMs: number;
 }
 
