@@ -17,6 +17,7 @@ import { situationBugs } from './bugs/small-raft-situations.ts';
 import { storeBugs } from './bugs/stores.ts';
 import { tinyraftBugs } from './bugs/tinyraft-bugs.ts';
 import { tinyraftExtensionBugs } from './bugs/tinyraft-extensions.ts';
+import { tinyraftFeatureBugs } from './bugs/tinyraft-features.ts';
 import { heldOutBugs } from './held-out/bugs.ts';
 import { heldOutServerBugs } from './held-out/servers.ts';
 
@@ -37,6 +38,7 @@ export const catalogue: readonly Bug[] = [
   ...serverMutants,
   ...tinyraftBugs,
   ...tinyraftExtensionBugs,
+  ...tinyraftFeatureBugs,
   ...heldOutServerBugs,
 ];
 
