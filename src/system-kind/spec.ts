@@ -126,6 +126,11 @@ export const specSchema = z.strictObject({
   /** The outages and operations that follow the recovery of the cluster. */
   finalChecks: z.array(z.enum(finalChecks)).optional(),
   /**
+   * The nodes that the final check `survivors` leaves running, together with the leader if they are
+   * no quorum. If omitted, the check chooses them.
+   */
+  survivors: z.array(z.string()).optional(),
+  /**
    * Whether a key is written before the faults, and read after them; see
    * docs/verdicts.md#the-sentinel.
    */

@@ -116,6 +116,7 @@ export const planFields = [
   'operations',
   'time',
   'finalChecks',
+  'survivors',
   'checkTimeoutMs',
   'focus',
 ] as const;

@@ -11,9 +11,11 @@ import { notDeterministic } from '../../run/programs/run-program.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Explored } from '../../system-kind/episode.ts';
 import type { Attempt } from './attempt.ts';
+import { huntPlanOf } from './generate/plan.ts';
 import { newSymptoms } from './known/match.ts';
 import { refusalIn } from './situations/refusal.ts';
 import type { HuntSubject } from './subject.ts';
+import { stallContinuation } from './suspected-stall.ts';
 import { workMsOf } from './work.ts';
 
 interface Search {
@@ -31,8 +33,8 @@ interface Searched {
 }
 
 /**
- * Runs the episodes until one fails. The suspect is that episode, or else the first with a wanted
- * lead.
+ * Runs the episodes until one fails, and continues each from its suspected stall. The suspect is
+ * the one that fails, or else the first with a wanted lead.
  */
 export async function searchEpisodes(
   episodes: readonly TestSpec[],
@@ -41,7 +43,9 @@ export async function searchEpisodes(
   const explored = { episodes: 0, inputs: 0, suspects: 0 };
   let workMs = 0;
   let withLead: TestSpec | undefined;
-  for (const spec of episodes) {
+  const { kinds } = huntPlanOf(subject, 'sim');
+  const queue = [...episodes];
+  for (let spec = queue.shift(); spec !== undefined; spec = queue.shift()) {
     const minimal = { ...spec, ...(spec.sim && { sim: { ...spec.sim, minimalFinalPhase: true } }) };
     const outcome = await run(minimal).catch((error: unknown) => {
       // The hunt's tests report a cluster that does not start, unless it only refuses an even size.
@@ -59,6 +63,8 @@ export async function searchEpisodes(
       return { explored: { ...explored, suspects: 1 }, workMs, suspects };
     }
     if (leadsIn(outcome.verdict).some(({ signature }) => wantsLead(signature))) withLead ??= spec;
+    const continuation = episodes.includes(spec) && stallContinuation(spec, outcome, kinds);
+    if (continuation) queue.unshift(continuation);
   }
   return { explored, workMs, suspects: withLead ? [withLead] : [] };
 }

@@ -20,17 +20,17 @@ export function withPreload(
   const untilNs = ms * 1e6;
   const wrap = (inner: Generator, left: number, latestNs: number): Generator => ({
     next(context) {
-      if (left === 0 || context.timeNs >= untilNs) return paced(inner).next(context);
+      if (left <= 0 || context.timeNs >= untilNs) return paced(inner).next(context);
       const leaders = placement.leaders();
       const next = inner.next(leaders.length > 0 ? atNodes(context, leaders, placement) : context);
       if (next.kind === 'done') return next;
       if (next.kind === 'pending')
         return pending(wrap(next.then, left, latestNs), sooner(next.untilNs, untilNs));
       const timeNs = Math.max(next.planned.timeNs, context.timeNs, latestNs + gapNs);
-      return emit(at(next.planned, timeNs), wrap(next.then, left - 1, timeNs));
+      return emit(at(next.planned, timeNs), wrap(next.then, left, timeNs));
     },
     update: (context, event, thread) =>
-      wrap(inner.update(context, event, thread), left, event.time),
+      wrap(inner.update(context, event, thread), left - Number(event.type === 'ok'), event.time),
   });
   return wrap(workload, operations, 0);
 }

@@ -49,7 +49,10 @@ function hasUnconfirmedChange(history: History): boolean {
   return settled.length < events.filter(({ type }) => type === 'invoke').length;
 }
 
-/** The leader first, or the nodes that are already down or isolated. */
+/**
+ * The leader first, or the nodes that are already down or isolated. If the test names survivors,
+ * the leader comes last, because its successor might repair one that is stuck.
+ */
 async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
   const { spec, stage } = recovery.run;
   const { world } = stage.system;
@@ -57,9 +60,12 @@ async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
   const leaders = await world.leaders();
   const faultsAt = (node: string) => nemesis.targets().filter((one) => one === node).length;
   const order = shuffle(random, world.nodes).toSorted((a, b) => faultsAt(b) - faultsAt(a));
-  const candidates = new Set(
-    stage.episode?.absent ?? [...(random.below(2) === 0 ? leaders : []), ...order],
-  );
+  const chosen = spec.survivors
+    ? order
+        .filter((node) => !spec.survivors?.includes(node))
+        .toSorted((a, b) => Number(leaders.includes(a)) - Number(leaders.includes(b)))
+    : [...(random.below(2) === 0 ? leaders : []), ...order];
+  const candidates = new Set(stage.episode?.absent ?? chosen);
   const [primary] = leaders;
   return { primary, down: tolerated(recovery, [...candidates], primary) };
 }

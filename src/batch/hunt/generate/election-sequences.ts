@@ -34,7 +34,7 @@ const longestWait = 7;
 const syncMs = 20;
 
 /** The time in ms that is allowed for status requests to find out which nodes are followers. */
-const statusMs = 4;
+export const statusMs = 4;
 
 /** The usual time from the loss of a leader to the next election. */
 const electionMs = ({ t, hopMs = 0 }: FaultSpace): number => 1.75 * t + 4 * hopMs;

@@ -8,14 +8,16 @@
  * may use; its `t` is the election timeout in ms.
  */
 
-import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { adapterOf, hasOwnIo } from '../../../systems/index.ts';
+import type { TestSettings } from '../situations/situation.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { fixedOptions } from './build.ts';
+import { catchUpFaults } from './catch-up-episode.ts';
 import { compose, inTimeOrder } from './compose.ts';
 import { seesElections } from './election-sequences.ts';
 import { crashKinds } from './faults.ts';
@@ -26,8 +28,11 @@ import { depose } from './moves.ts';
 import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
 import { overlappingFaults } from './overlapping-faults.ts';
 import type { Plan } from './plan.ts';
+import { preloadOf } from './preloads.ts';
+import { quorumFaults } from './quorum-episode.ts';
 import { reactions } from './reactions.ts';
-import { between, logUniform } from './sampling.ts';
+import { between } from './sampling.ts';
+import type { Faults, Timing } from './sequence.ts';
 import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import {
   allows,
@@ -36,6 +41,7 @@ import {
   eventTriggers,
   type FaultSpace,
   faultSpaceOf,
+  hasReplicas,
 } from './space.ts';
 import { storageFaults } from './storage-episode.ts';
 
@@ -52,13 +58,9 @@ const latencies = [1 / 60, 1 / 25, 1 / 12, 1 / 6];
  * few requests, logs are also often equal, so that any node can win.
  */
 const rates = [1, 1, 2, 2, 5];
+const progressRate = 2.5;
 /** The least number of operations. With fewer, a test might have no successful write. */
 const minOperations = 30;
-/**
- * The range of the operations in a preload. It spans the usual sizes of batches and the smallest of
- * segments and caches. The largest cost half an episode.
- */
-const preloads = { min: 24, max: 160 };
 /**
  * The times until which sequences start, if the test has no fixed duration. A long test amortizes
  * the start of its cluster, but its later faults may free a node that earlier ones left stuck.
@@ -130,8 +132,8 @@ const operationTestSequences = [
  * faults can leave a node stuck. An episode has its reactions instead, which find more.
  */
 function chooseSoleSequence(random: Random, space: FaultSpace, layout: Layout) {
-  const { hasOperations, isEpisode } = layout;
-  const hasRandomFaults = !hasOperations && !isEpisode && fits('random-faults', space);
+  const { hasOperations, episode } = layout;
+  const hasRandomFaults = !hasOperations && !episode && fits('random-faults', space);
   return weighted<readonly [SequenceName, readonly number[]] | undefined>(random, [
     [undefined, 4],
     [['successive-leaders', [32]], !hasOperations && seesElections(space) ? 3 : 0],
@@ -140,32 +142,26 @@ function chooseSoleSequence(random: Random, space: FaultSpace, layout: Layout) {
   ]);
 }
 
-/** The faults of a test, and when its workload ends. */
-interface Faults {
-  readonly entries: Schedule;
-  readonly endMs: number;
+/** What a test's situation and the user decide about its faults. */
+interface Layout extends Timing {
+  readonly episode: TestSettings['episode'];
+  readonly hasOperations: boolean;
+  readonly isShort: boolean;
 }
 
-/** What a test's situation and the user decide about its faults. */
-interface Layout {
-  readonly fixedMs: number | undefined;
-  readonly hasOperations: boolean;
-  readonly isEpisode: boolean;
-  readonly isShort: boolean;
-  readonly startsEmpty: boolean;
-  readonly hasIoFaults: boolean;
-  /** The duration of the preload, during which only a sweep's crashes occur. */
-  readonly fromMs: number;
-}
+/**
+ * Whether an episode gives the cluster a few election timeouts in which to make progress. It needs
+ * fast links, and frequent writes that show whether it does.
+ */
+const awaitsProgress = ({ episode }: Pick<TestSettings, 'episode'>): boolean =>
+  episode === 'quorum' || episode === 'catch-up';
 
 function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults {
-  const { fixedMs, hasOperations, isEpisode, isShort } = layout;
+  const { fixedMs, hasOperations, episode, isShort } = layout;
   const [soleSequence, soleDurations] = chooseSoleSequence(random, space, layout) ?? [];
   const duration = pick(
     random,
-    isEpisode
-      ? durations.episode
-      : (soleDurations ?? (isShort ? durations.short : durations.usual)),
+    episode ? durations.episode : (soleDurations ?? (isShort ? durations.short : durations.usual)),
   );
   const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
   const window = [between(random, space.t, 2 * space.t), untilMs] as const;
@@ -192,7 +188,7 @@ function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults 
   const abandons = hasOperations && random.below(abandonedOneIn) === 0;
   const drawn = placed.flatMap(({ entries }) => entries);
   const main = abandons ? withAbandonedChange(random, drawn, space) : drawn;
-  const pairs = isEpisode ? between(random, 0, 3) : 0;
+  const pairs = episode ? between(random, 0, 3) : 0;
   const reacting = reactions(random, space, { pairs, endMs, hasOperations });
   return { entries: [...main.map(awaitingAgreement), ...overlapping, ...reacting], endMs };
 }
@@ -203,32 +199,48 @@ function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults 
  * the place of most reactions.
  */
 function onlyReactions(random: Random, space: FaultSpace, layout: Layout): Faults {
-  const { fixedMs, hasOperations, hasIoFaults } = layout;
+  const { fixedMs, hasOperations, episode } = layout;
+  const hasIoFaults = episode === 'io' && hasReplicas(space);
   const endMs = fixedMs ?? Math.min(pick(random, durations.reactions) * space.t, maxDurationMs);
   const pairs = hasIoFaults ? between(random, 0, 1) : between(random, 3, 5);
   const reacting = reactions(random, space, { pairs, endMs, hasOperations });
   return { entries: [...reacting, ...(hasIoFaults ? ioFaults(random, space, endMs) : [])], endMs };
 }
 
-/** Draws the sequences and reactions of a test, over slow links. */
+/** Draws the sequences and reactions of a test or a protocol episode. */
 function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faults {
-  const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
-  const isReactive = layout.isEpisode && (random.below(2) === 0 || layout.hasIoFaults);
+  const isReactive = layout.episode !== undefined && random.below(2) === 0;
   // Half of the operation tests have no crashes, because a restart would clear what an interrupted
   // operation has left in memory.
   const hasCrashes = isReactive || !layout.hasOperations || random.below(2) === 0;
   const faults = given.faults.filter(
     ({ kind }) => hasCrashes || !crashKinds.some((crash) => crash.kind === kind),
   );
-  const space = { ...given, hopMs, faults };
+  const space = { ...given, faults };
   const { entries, endMs } = (isReactive ? onlyReactions : sequencesOf)(random, space, layout);
-  const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
-  const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
-  const opening = layout.startsEmpty ? depose(random, { at: 0, target: 'leader' }, space) : [];
+  const opening =
+    layout.episode === 'empty-log' ? depose(random, { at: 0, target: 'leader' }, space) : [];
   const labelled = opening.map((entry) => ({ ...entry, sequence: 'empty-log' }));
-  const all = compose([slow, ...labelled, ...entries], space, endMs);
-  const { fromMs } = layout;
-  return { entries: all.map((one) => ({ ...one, at: fromMs + one.at })), endMs: fromMs + endMs };
+  return { entries: compose([...labelled, ...entries], space, endMs), endMs };
+}
+
+function drawnFaults(random: Random, space: FaultSpace, layout: Layout): Faults {
+  const { episode, fixedMs } = layout;
+  if (episode === 'io') return onlyReactions(random, space, layout);
+  if (episode === 'quorum' && hasReplicas(space)) return quorumFaults(random, space, fixedMs);
+  if (episode === 'catch-up' && hasReplicas(space)) return catchUpFaults(random, space, layout);
+  return protocolFaults(random, space, layout);
+}
+
+/** Draws the faults of a test, and makes its links slow from the end of its preload on. */
+function faultsOverSlowLinks(random: Random, given: FaultSpace, layout: Layout): Faults {
+  const choices = awaitsProgress(layout) ? latencies.slice(0, 2) : latencies;
+  const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, choices)) : 1;
+  const space = { ...given, hopMs };
+  const drawn = drawnFaults(random, space, layout);
+  const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
+  const slow: ScheduleEntry = { at: layout.fromMs, for: drawn.endMs, fault, target: 'all' };
+  return { ...drawn, entries: compose([slow, ...drawn.entries], space, drawn.endMs) };
 }
 
 /**
@@ -245,7 +257,8 @@ function loadOf(spec: TestSpec, { subject, test }: Plan, t: number, random: Rand
   const opTimeoutMs = hasFixedTimeout
     ? spec.opTimeoutMs
     : Math.max(minRequestTimeoutMs, Math.ceil(requestTimeout * t));
-  const rate = Math.max((1000 * pick(random, rates)) / t, minOperations / spec.time);
+  const perTimeout = awaitsProgress(test) ? progressRate : pick(random, rates);
+  const rate = Math.max((1000 * perTimeout) / t, minOperations / spec.time);
   const keys = {
     activeKeys: pick(random, activeKeys.slice(isStorage ? -2 : 0)),
     operationsPerKey: 150,
@@ -255,7 +268,9 @@ function loadOf(spec: TestSpec, { subject, test }: Plan, t: number, random: Rand
       workloadOptions: {
         ...spec.workloadOptions,
         ...keys,
-        ...('readShare' in spec.workloadOptions && { readShare: isStorage ? 0.2 : 0.5 }),
+        ...('readShare' in spec.workloadOptions && {
+          readShare: isStorage || awaitsProgress(test) ? 0.2 : 0.5,
+        }),
         ...fixedOptions(subject, spec),
       },
     }),
@@ -318,27 +333,21 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
   const fixedMs = seconds && Math.floor(seconds * 1000);
   const hasOperations = name === 'operations' && spec.nodes > 2;
   const isShort = allows(space, 'maintenance') || hasOperations;
-  const { episode, startsEmpty = false, hasPreload } = plan.test;
+  const { episode } = plan.test;
   const isLoadFree = (seconds ?? subject.rate) === undefined;
-  const preload =
-    hasPreload && isLoadFree
-      ? { operations: logUniform(random, preloads.min, preloads.max), ms: space.t }
-      : undefined;
-  const layout = {
-    fixedMs,
-    hasOperations,
-    isEpisode: episode !== undefined,
-    isShort,
-    startsEmpty,
-    hasIoFaults: episode === 'io' && spec.nodes > 2,
-    fromMs: preload?.ms ?? 0,
-  };
-  const { entries, endMs } =
+  const preload = isLoadFree ? preloadOf(random, plan, space.t) : undefined;
+  const layout = { episode, fixedMs, hasOperations, isShort, fromMs: preload?.ms ?? 0 };
+  const { entries, endMs, survivors } =
     episode === 'storage'
       ? storageFaults(random, space, layout, maxDurationMs)
-      : protocolFaults(random, space, layout);
-  const schedule = inTimeOrder(entries);
-  const planned = { ...spec, schedule, time: endMs / 1000, ...(preload && { preload }) };
+      : faultsOverSlowLinks(random, space, layout);
+  const planned = {
+    ...spec,
+    schedule: inTimeOrder(entries),
+    time: endMs / 1000,
+    ...(preload && { preload }),
+    ...(survivors && { survivors }),
+  };
   return {
     ...planned,
     ...loadOf(planned, plan, space.t, random),

@@ -12,6 +12,9 @@ export const crashKinds: readonly FaultSpec[] = [{ kind: 'kill' }, blackout, tor
 export const crash = (random: Random): FaultSpec => pick(random, crashKinds);
 export const powerLoss = (random: Random): FaultSpec => pick(random, [blackout, tornWrite]);
 
+/** The write before it reaches the page cache, and may never reach the disk. */
+export const failedSync = { kind: 'disk', mode: 'error', code: 'EIO', only: 'fsync', once: true };
+
 /** Draws a full disk, on which one call fails or all. */
 export const noSpace = (random: Random): FaultSpec => ({
   kind: 'disk',

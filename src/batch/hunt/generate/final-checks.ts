@@ -37,9 +37,13 @@ const extendedUntilHeal = ({ schedule, time, opTimeoutMs }: TestSpec): ScheduleE
   );
 
 const applies = (check: FinalCheck, spec: TestSpec, kinds: readonly string[]): boolean =>
-  obstacleTo(check, spec, kinds) === undefined &&
-  (check !== 'survivors' ||
-    (spec.sentinel === true && endsInFaults(spec) && allowsSurvivors(spec, kinds)));
+  check === 'survivors'
+    ? canCheckSurvivors(spec, kinds) && (spec.survivors !== undefined || endsInFaults(spec))
+    : obstacleTo(check, spec, kinds) === undefined;
+
+/** Whether `survivors` would run in this test. Only the sentinel shows that it has a key. */
+export const canCheckSurvivors = (spec: TestSpec, kinds: readonly string[]): boolean =>
+  spec.sentinel === true && allowsSurvivors(spec, kinds);
 
 /** Whether a test can have the final check `survivors`. */
 export const allowsSurvivors = (spec: TestSpec, kinds: readonly string[]): boolean =>

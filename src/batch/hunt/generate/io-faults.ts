@@ -12,11 +12,8 @@ import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { hold, noSpace, powerLoss } from './faults.ts';
 import { between, upTo } from './sampling.ts';
-import { afterwards } from './sequence.ts';
+import { afterwards, type Draw } from './sequence.ts';
 import type { FaultSpace } from './space.ts';
-
-/** Draws faults that begin at `at`. */
-type Draw = (random: Random, at: number, space: FaultSpace) => Schedule;
 
 const pause = { kind: 'pause' };
 

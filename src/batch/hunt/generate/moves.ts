@@ -34,7 +34,7 @@ const triggerKinds = {
 } as const;
 
 /** The node restarts at once, while the messages of its previous process are still in flight. */
-const restart: Move = (random, anchor) => [
+export const restart: Move = (random, anchor) => [
   { ...anchor, for: 1, fault: pick(random, [blackout, crash(random)]) },
 ];
 
@@ -62,7 +62,9 @@ const recover: Move = (random, anchor, space) => [
 ];
 
 /** The node's connections break, too briefly for an election, and lose what is in flight. */
-const reset: Move = (_, anchor, { hopMs = 1 }) => [{ ...anchor, for: hopMs, fault: isolate }];
+export const reset: Move = (_, anchor, { hopMs = 1 }) => [
+  { ...anchor, for: hopMs, fault: isolate },
+];
 
 /**
  * Leadership is transferred. In most moves, the old leader receives nothing from the next

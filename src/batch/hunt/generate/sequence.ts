@@ -21,6 +21,25 @@ export interface Placement extends FaultSpace {
   readonly fault?: FaultSpec;
 }
 
+/** The times that are given before a test's faults are drawn. */
+export interface Timing {
+  /** The duration of the preload. */
+  readonly fromMs: number;
+  /** The duration of the workload, if the user has set it. */
+  readonly fixedMs: number | undefined;
+}
+
+/** The faults of a test, and when its workload ends. */
+export interface Faults {
+  readonly entries: Schedule;
+  readonly endMs: number;
+  /** The nodes on which the final check `survivors` should make the cluster depend. */
+  readonly survivors?: string[];
+}
+
+/** Draws faults that begin at `at`. */
+export type Draw<Space = FaultSpace> = (random: Random, at: number, space: Space) => Schedule;
+
 /** Draws the entries of a sequence. `compose` replaces or drops faults that are not allowed. */
 export type Generate = (random: Random, placement: Placement) => Schedule;
 

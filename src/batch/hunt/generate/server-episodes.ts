@@ -10,24 +10,38 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { mixName } from '../../../sim/mix.ts';
 import { hasOwnIo } from '../../../systems/index.ts';
 import { hasOwnAdapter } from '../situations/needs.ts';
-import { isElectionLayout, type TestSettings } from '../situations/situation.ts';
+import { type EpisodeKind, isElectionLayout, type TestSettings } from '../situations/situation.ts';
 import type { ProbedSubject } from '../subject.ts';
 import { crashKinds } from './faults.ts';
 import { withFinalChecks } from './final-checks.ts';
 import { withPaddedValues } from './magnitudes.ts';
-import { hasLowerLimits } from './option-values.ts';
 import { huntPlanOf, type Plan, planOf } from './plan.ts';
 import { scheduledTest } from './program.ts';
-import { upTo } from './sampling.ts';
 
 /**
- * An episode costs about a quarter of a test. Per simulated event, it finds as many protocol bugs
- * as an election test does, and about three times as many as the tests of other situations.
+ * The episodes of a search. Each kind comes early, so that even a short hunt has it. An episode
+ * costs about a quarter of a test. Per simulated event, it finds as many protocol bugs as an
+ * election test does, and about three times as many as the tests of other situations.
  */
-const protocolEpisodes = 6;
+const search = [
+  'protocol',
+  'quorum',
+  'storage',
+  'protocol',
+  'catch-up',
+  'protocol',
+  'io',
+  'protocol',
+  'storage',
+  'quorum',
+  'protocol',
+  'catch-up',
+  'storage',
+  'protocol',
+] as const;
 
-/** A short hunt reaches few of the situations and crash points that test a server's storage. */
-const storageEpisodes = 3;
+const countOf = (kind: string, kinds: readonly string[]): number =>
+  kinds.filter((one) => one === kind).length;
 
 /**
  * The cluster sizes, in turn. Most are small, because fewer nodes cost less and disagree sooner. An
@@ -52,6 +66,8 @@ const layouts = ['elections', 'operations', 'elections', 'elections', 'operation
 /** An episode has too few updates to reach most limits, so only one in this many varies them. */
 const variedLimitsOneIn = 3;
 
+const emptyLogOneIn = 6;
+
 /**
  * Omits the requests that precede a workload. They would commit the first entries of every log
  * before any fault, and so hide the bugs at its beginning. The hunt's tests still make them.
@@ -61,22 +77,17 @@ function withoutSetUp(test: TestSpec): TestSpec {
   return { ...spec, ...(sim && { sim: { ...sim, skipsLeftoverCheck: true } }) };
 }
 
-/**
- * A server with thresholds that tests can lower needs no preload. Any other gets one in two of
- * three episodes. Padded values often take other paths to disks and peers.
- */
+/** Padded values often take other paths to disks and peers, so some episodes have them. */
 function episodeOf(plan: Plan, turn: number, settings: TestSettings, seed: number): TestSpec {
-  const { subject, space = {}, required } = plan;
+  const { subject, required } = plan;
   const random = independentStream(seed, 'episode');
-  const mayPreload = !settings.startsEmpty && !hasLowerLimits(subject, space);
-  const hasPreload = random.below(3) > 0 && mayPreload;
-  const test = { ...plan.test, ...settings, hasPreload, finalChecks: { survivors: 1 } };
+  const test = { ...plan.test, ...settings, finalChecks: { survivors: 1 } };
   const episode = { ...plan, turn, test, has: () => false };
   const paddedOneIn = settings.episode === 'storage' ? 2 : 3;
   const isPadded = random.below(paddedOneIn) === 0 && required.includes('large-values');
   const drawn = scheduledTest(episode, seed);
   const spec = isPadded ? withPaddedValues(drawn, subject) : drawn;
-  return withFinalChecks(test.startsEmpty ? withoutSetUp(spec) : spec, episode);
+  return withFinalChecks(test.episode === 'empty-log' ? withoutSetUp(spec) : spec, episode);
 }
 
 function protocolEpisode(plan: Plan, turn: number, seed: number): TestSpec {
@@ -85,10 +96,9 @@ function protocolEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   const layout = layouts[turn % layouts.length] ?? plan.name;
   const name = plan.required.includes(layout) ? layout : plan.name;
   const settings: TestSettings = {
-    episode: 'protocol',
+    episode: turn % emptyLogOneIn === 1 ? 'empty-log' : 'protocol',
     size: size === 'even' && !isEven ? 'replicated' : size,
     ...(turn % variedLimitsOneIn > 0 && { limits: 'lowest' }),
-    ...(turn % protocolEpisodes === 1 && { startsEmpty: true }),
   };
   const spec = episodeOf({ ...plan, name }, turn, settings, seed);
   return isEven ? { ...spec, focus: 'even-cluster' } : spec;
@@ -109,11 +119,23 @@ function storageEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   return episodeOf(plan, turn, settings, seed);
 }
 
-/** It has no membership changes, after which the cluster might not be able to spare a node. */
-function ioEpisode(plan: Plan, turn: number, seed: number): TestSpec {
-  const settings: TestSettings = { episode: 'io', size: 'replicated', limits: 'lowest' };
-  return episodeOf({ ...plan, name: 'elections' }, turn, settings, seed);
-}
+type Generate = (plan: Plan, turn: number, seed: number) => TestSpec;
+
+/** Such an episode has no membership changes, after which the cluster might not spare a node. */
+const withFixedMembers =
+  (episode: EpisodeKind): Generate =>
+  (plan, turn, seed) => {
+    const settings: TestSettings = { episode, size: 'replicated', limits: 'lowest' };
+    return episodeOf({ ...plan, name: 'elections' }, turn, settings, seed);
+  };
+
+const generators = {
+  protocol: protocolEpisode,
+  quorum: withFixedMembers('quorum'),
+  'catch-up': withFixedMembers('catch-up'),
+  storage: storageEpisode,
+  io: withFixedMembers('io'),
+} satisfies Record<string, Generate>;
 
 /**
  * Returns the episodes of a seed. Only a user's server has any, because the known bugs of shipped
@@ -125,16 +147,11 @@ export function episodesOf(subject: ProbedSubject, seed: number): TestSpec[] {
   if (!hasOwnAdapter(huntPlanOf(subject, 'sim'))) return [];
   const plan = planOf(subject, 'sim', seed);
   if (!isElectionLayout(plan.name)) return [];
-  const drawn = (name: string, count: number, episode: typeof storageEpisode): TestSpec[] =>
-    upTo(count).map((i) =>
-      episode(plan, plan.turn * count + i, mixName(seed, `${name}/${i}`) >>> 1),
-    );
   const canCrash = crashKinds.some(({ kind }) => plan.kinds.includes(kind));
-  const storage = drawn('storage', canCrash ? storageEpisodes : 0, storageEpisode);
-  const io = drawn('io', 1, ioEpisode);
-  // The other kinds follow the first protocol episodes, so that even a short hunt has each.
-  const others = [...storage.slice(0, 1), ...io, ...storage.slice(1)];
-  return drawn('episode', protocolEpisodes, protocolEpisode).flatMap((one, i) =>
-    [one, others[i] ?? []].flat(),
-  );
+  return search.flatMap((kind, i) => {
+    if (kind === 'storage' && !canCrash) return [];
+    const number = countOf(kind, search.slice(0, i));
+    const turn = plan.turn * countOf(kind, search) + number;
+    return generators[kind](plan, turn, mixName(seed, `${kind}/${number}`) >>> 1);
+  });
 }

@@ -12,10 +12,19 @@ import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { anyCall, newCall } from '#packages/faulty-folder/model/calls';
 import { compose } from './compose.ts';
-import { crash, isolate, noClients, noSpace, powerLoss, refuse, tornWrite } from './faults.ts';
+import {
+  crash,
+  failedSync,
+  isolate,
+  noClients,
+  noSpace,
+  powerLoss,
+  refuse,
+  tornWrite,
+} from './faults.ts';
 import { depose } from './moves.ts';
 import { between, upTo } from './sampling.ts';
-import { endOf } from './sequence.ts';
+import { type Draw, endOf, type Faults, type Timing } from './sequence.ts';
 import { allows, canIsolate, type FaultSpace } from './space.ts';
 
 interface Storage extends FaultSpace {
@@ -23,10 +32,7 @@ interface Storage extends FaultSpace {
   readonly syncMs: ReadonlyMap<string, number>;
 }
 
-/** Draws faults that begin at `at`. */
-type Draw = (random: Random, at: number, space: Storage) => Schedule;
-
-const nothing: Draw = () => [];
+const nothing: Draw<Storage> = () => [];
 
 /** Draws a moment between a node's next write and the end of its sync. */
 const duringSync = (random: Random, node: string, { syncMs }: Storage): Trigger => ({
@@ -72,7 +78,7 @@ function outage(random: Random, at: number, space: Storage, on?: Trigger): Sched
  * While one follower lags, the others miss some writes, and the outage interrupts their catch-up. A
  * leader then resends entries that they have acknowledged. Without clients, only they write.
  */
-const outageInCatchUp: Draw = (random, at, space) => {
+const outageInCatchUp: Draw<Storage> = (random, at, space) => {
   const { t, syncMs } = space;
   const [downAt, upAt] = [at + t, at + Math.ceil(1.5 * t)];
   const delay = between(random, 1, Math.min(...syncMs.values()));
@@ -89,7 +95,7 @@ const outageInCatchUp: Draw = (random, at, space) => {
  * No request follows the outage, and the lagging follower returns only after the next election.
  * That leader has neither an entry of its own nor a commit index when it meets the follower's term.
  */
-const outageAndIdle: Draw = (random, at, space) => {
+const outageAndIdle: Draw<Storage> = (random, at, space) => {
   const { t } = space;
   const backAt = at + between(random, 3.5 * t, 4.5 * t);
   return [
@@ -101,7 +107,7 @@ const outageAndIdle: Draw = (random, at, space) => {
 };
 
 /** The outage awaits the slowest disk, whose node may acknowledge what it is still syncing. */
-const outageInSync: Draw = (random, at, space) => {
+const outageInSync: Draw<Storage> = (random, at, space) => {
   const slowest = Math.max(...space.syncMs.values());
   const node = pick(
     random,
@@ -110,7 +116,8 @@ const outageInSync: Draw = (random, at, space) => {
   return outage(random, at + space.t, space, duringSync(random, node, space));
 };
 
-const deposition: Draw = (random, at, space) => depose(random, { at, target: 'leader' }, space);
+const deposition: Draw<Storage> = (random, at, space) =>
+  depose(random, { at, target: 'leader' }, space);
 
 /**
  * The moments at which an update of several calls is incomplete: a file is empty or gone, or its
@@ -128,7 +135,7 @@ const gaps: readonly Trigger[] = [
  * Each node crashes at its next gap of a kind. In half of the draws, all have the same kind, so
  * that no peer can repair the damage. A sweep strikes only one node at each gap.
  */
-const crashesInGaps: Draw = (random, at, { nodes }) => {
+const crashesInGaps: Draw<Storage> = (random, at, { nodes }) => {
   const common = random.below(2) === 0 ? pick(random, gaps) : undefined;
   return nodes.map((node) => {
     const on = { ...(common ?? pick(random, gaps)), node };
@@ -140,7 +147,7 @@ const crashesInGaps: Draw = (random, at, { nodes }) => {
  * A node has several torn writes, because only one in four leaves a part of a small record. They
  * are counted, since entries at different times would all fire at the first write after a pause.
  */
-const tornWrites: Draw = (random, at, space) => {
+const tornWrites: Draw<Storage> = (random, at, space) => {
   const node = pick(random, space.nodes);
   return upTo(5).map((i) => {
     const on = { ...duringSync(random, node, space), count: 1 + 4 * i };
@@ -149,8 +156,8 @@ const tornWrites: Draw = (random, at, space) => {
 };
 
 /** A server may stop after a disk error until it restarts, so only one node gets any. */
-const fullDisk: Draw = (random, at, { t, nodes }) => [
-  { at, for: t, fault: noSpace(random), target: pick(random, nodes) },
+const diskError: Draw<Storage> = (random, at, { t, nodes }) => [
+  { at, for: t, fault: pick(random, [noSpace(random), failedSync]), target: pick(random, nodes) },
 ];
 
 /** A small server has about 20 pairs of consecutive disk calls. */
@@ -161,8 +168,8 @@ const sweptCallsMax = 32;
  * update gets one call further each time, so even a rare update is cut short at every step. Most
  * crashes are kills, because a power loss may undo the steps whose order is wrong.
  */
-const sweep: Draw = (random, at) =>
-  upTo(sweptCallsMax)
+export const sweep = (random: Random, at: number, calls: number): Schedule =>
+  upTo(calls)
     .filter(() => random.below(4) > 0)
     .map((i) => ({
       at,
@@ -177,7 +184,7 @@ const sweep: Draw = (random, at) =>
  * truncations, snapshots and the repairs of a recovery. The interruptions wait for the writes from
  * its start, or for those after its end.
  */
-const round: Draw = (random, at, space) => {
+const round: Draw<Storage> = (random, at, space) => {
   const hasFollowers = canIsolate(space) && !space.isLeaderless;
   const disturbance = weighted(random, [
     [deposition, hasFollowers ? 4 : 0],
@@ -191,7 +198,7 @@ const round: Draw = (random, at, space) => {
   const interruptions = weighted(random, [
     [crashesInGaps, 4],
     [tornWrites, allows(space, 'power-loss') ? 2 : 0],
-    [fullDisk, allows(space, 'disk') ? 1 : 0],
+    [diskError, allows(space, 'disk') ? 2 : 0],
     [nothing, 1],
   ])(random, pick(random, [at, endAt]), space);
   return [...disturbance, ...interruptions];
@@ -219,17 +226,17 @@ const undisturbedOneIn = 3;
 export function storageFaults(
   random: Random,
   given: FaultSpace,
-  { fromMs, fixedMs }: { readonly fromMs: number; readonly fixedMs: number | undefined },
+  { fromMs, fixedMs }: Timing,
   maxMs: number,
-): { readonly entries: Schedule; readonly endMs: number } {
+): Faults {
   const { t, nodes } = given;
   const drawSyncMs = (): number => Math.ceil(t * pick(random, syncDurations));
   const syncMs = new Map(nodes.map((node) => [node, allows(given, 'disk') ? drawSyncMs() : 1]));
   const space = { ...given, syncMs };
   const lastMs = Math.ceil(maxLag * t);
   // The calls of plain appends pass first, so that the sweep does not end a preload at once.
-  const swept = random.below(undisturbedOneIn) > 0 ? sweep : nothing;
-  const entries = [...swept(random, Math.ceil(fromMs / 10), space)];
+  const isSwept = random.below(undisturbedOneIn) > 0;
+  const entries = isSwept ? [...sweep(random, Math.ceil(fromMs / 10), sweptCallsMax)] : [];
   let at = fromMs + between(random, t / 2, t);
   for (let left = fixedMs ? Infinity : rounds; left > 0; left -= 1) {
     const drawn = round(random, at, space);

@@ -52,6 +52,12 @@ export interface Situation {
   readonly ownRemedy?: keyof Remedies;
 }
 
+/**
+ * What the faults of a server's episode aim at. `empty-log` is a protocol episode that deposes its
+ * first leader before any request has succeeded.
+ */
+export type EpisodeKind = 'protocol' | 'empty-log' | 'quorum' | 'catch-up' | 'storage' | 'io';
+
 /** The parts of a test that are fixed to reach one situation. Whatever it omits is random. */
 export interface TestSettings {
   /**
@@ -60,15 +66,8 @@ export interface TestSettings {
    */
   readonly operations?: number;
   readonly bytes?: number;
-  /**
-   * Set for an episode of a server's search, which is shorter than an election test. Its faults aim
-   * at the protocol, at the nodes' storage, or at their handling of I/O errors and timeouts.
-   */
-  readonly episode?: 'protocol' | 'storage' | 'io';
-  /** Whether a protocol episode deposes its first leader before any request has succeeded. */
-  readonly startsEmpty?: true;
-  /** Whether an episode fills the logs before its faults. */
-  readonly hasPreload?: boolean;
+  /** Set if the test is an episode of a server's search. */
+  readonly episode?: EpisodeKind | undefined;
   /** The disk profile, unless the user has chosen one. */
   readonly diskProfile?: DiskProfile;
   /**

@@ -14,6 +14,7 @@ import { startCrashRemark } from '../../../run/programs/jobs.ts';
 import {
   blackout,
   crash,
+  failedSync,
   hold,
   instant,
   isolate,
@@ -53,7 +54,6 @@ function onAll(at: number, ms: number, fault: FaultSpec): ScheduleEntry {
 /** A graceful shutdown, with the default grace period of Kubernetes. */
 const terminate = { kind: 'kill', graceMs: 30_000 };
 const diskFull = { kind: 'disk', mode: 'error', code: 'ENOSPC', once: false };
-const failedSync = { kind: 'disk', mode: 'error', code: 'EIO', only: 'fsync', once: true };
 
 /**
  * How many torn writes each node gets. Only about one in four leaves a part of a small record on

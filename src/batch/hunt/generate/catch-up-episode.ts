@@ -1,0 +1,80 @@
+/**
+ * The faults of a catch-up episode. One node misses a backlog of writes, which makes its peers
+ * compact their logs or fill their queues. When it returns, the steps of its catch-up are
+ * interrupted. They are recognized by being new: a message of a new shape, or a new disk call. A
+ * node that is stuck takes no further step, so no further fault frees it.
+ *
+ * `t` is the election timeout in ms, and `hopMs` the latency between nodes.
+ */
+
+import type { Schedule } from '#nemesis/schedule/schedule';
+import { triggerTarget } from '#nemesis/schedule/trigger';
+import { pick, type Random } from '#packages/core/random/random';
+import { weighted } from '#packages/core/random/weighted';
+import { crash, isolate, noClients, refuse } from './faults.ts';
+import { depose, reset, restart } from './moves.ts';
+import { crashAt, promote } from './recovery-sequences.ts';
+import { between, upTo } from './sampling.ts';
+import { endOf, type Faults, type Timing } from './sequence.ts';
+import type { FaultSpace } from './space.ts';
+import { sweep } from './storage-episode.ts';
+
+/** How many new messages and new disk calls a catch-up is expected to have. */
+const steps = { messages: 4, calls: 12 };
+
+/** Draws a move for about every second new message from `at` on. */
+function interruptions(random: Random, at: number, node: string, space: FaultSpace): Schedule {
+  const { hopMs = 1 } = space;
+  return upTo(steps.messages)
+    .filter(() => random.below(2) === 0)
+    .flatMap((i) => {
+      const [move, target] = weighted(random, [
+        [[reset, triggerTarget], 3],
+        [[restart, 'leader'], 3],
+        [[restart, node], 2],
+        [[depose, 'leader'], 1],
+      ] as const);
+      const delay = pick(random, [0, 0, 0, between(random, 1, 2 * hopMs)]);
+      return move(random, { at, on: { message: 'new', count: i + 1, delay }, target }, space);
+    });
+}
+
+/**
+ * Draws the faults of a catch-up episode. Its node returns after the preload, or else after some
+ * paced requests.
+ */
+export function catchUpFaults(
+  random: Random,
+  space: FaultSpace,
+  { fromMs, fixedMs }: Timing,
+): Faults {
+  const { t, nodes } = space;
+  const backAt = fromMs || 3 * t;
+  const node = pick(random, nodes);
+  const lag = {
+    at: 0,
+    for: backAt,
+    fault: pick(random, [crash(random), crash(random), refuse, isolate]),
+    target: node,
+  };
+  const interrupting =
+    random.below(3) > 0
+      ? interruptions(random, backAt, node, space)
+      : sweep(random, backAt, steps.calls);
+  const at = backAt + between(random, 4 * t, 6 * t);
+  // Further writes may cause another snapshot, which repairs most nodes that are stuck.
+  const quiet = { at: backAt, for: at - backAt, fault: noClients, target: 'all' };
+  const ending = pick(random, [
+    [quiet],
+    [quiet],
+    [],
+    [crashAt({ at, target: 'all' }, crash(random))],
+    promote(random, { at, target: node }, space),
+  ]);
+  const entries = [lag, ...interrupting, ...ending];
+  return {
+    entries: entries.map((entry) => ({ ...entry, sequence: 'catch-up' })),
+    endMs: fixedMs ?? Math.ceil(Math.max(at, endOf(ending))),
+    survivors: [node],
+  };
+}
