@@ -3,23 +3,26 @@
 import type { Edit } from '../edited.ts';
 import { bugsInTinyraft } from '../tinyraft.ts';
 
-const addFields = (declarations: string, values: string): Edit[] => [
+export const addFields = (declarations: string, values: string): Edit[] => [
   ['pub struct Node {', `$&\n${declarations}`],
   ['deadline: election_deadline(),', `$&\n${values}`],
 ];
-const addMessages = (variants: string, arms: string): Edit[] => [
+export const addMessages = (variants: string, arms: string): Edit[] => [
   ['pub enum Body {', `$&\n${variants}`],
   ['_ if is_stale => {}', `$&\n${arms}`],
 ];
-const addMethods = (methods: string): Edit => ['fn term(&self) -> u64 {', `${methods}\n\n$&`];
+export const addMethods = (methods: string): Edit => [
+  'fn term(&self) -> u64 {',
+  `${methods}\n\n$&`,
+];
 /** The statement runs before the node waits for its next event. */
-const beforeEachEvent = (statement: string): Edit => [
+export const beforeEachEvent = (statement: string): Edit => [
   'let timeout = self.deadline',
   `${statement}\n$&`,
 ];
 
 /** A start rewrites the log, because entries whose sync failed are readable but not durable. */
-const rewrittenLog: readonly Edit[] = [
+export const rewrittenLog: readonly Edit[] = [
   [
     'info!("recovered term',
     `let file = replace(dir, "log.jsonl", &lines(&log)?)?;
@@ -187,7 +190,7 @@ const snapshotStorage: readonly Edit[] = [
 ];
 
 /** A follower gets only heartbeats while its snapshot is in flight, for at most a second. */
-const snapshots: readonly Edit[] = [
+export const snapshots: readonly Edit[] = [
   ...rewrittenLog,
   ...snapshotStorage,
   ['use crate::storage::{Entry, Storage};', 'use crate::storage::{Entry, Snapshot, Storage};'],
