@@ -219,7 +219,11 @@ function resolveAndReserve(
   const roles = (options.rolesOf ?? uniformRoles)(nodes);
   const shardOf = (node: Node): string | undefined => world.shardOf?.(node);
   const formerVoters = world.operator?.restorable?.();
-  const members = { nodes, formerVoters, leaders, shardOf, harms: before, roles };
+  const except = entry.except === triggerTarget ? triggeredAt : entry.except;
+  const healthy = except === 'faulty' ? healthyNodes(nodes, before, roles) : undefined;
+  const isSpared = (node: Node): boolean => !(healthy?.includes(node) ?? node !== except);
+  const spared = nodes.filter(isSpared);
+  const members = { nodes, formerVoters, leaders, shardOf, harms: before, spared, roles };
   const found =
     triggeredAt === undefined || entry.target !== triggerTarget
       ? resolveTarget(entry.target, members, random, entry.withLeader)
@@ -228,9 +232,7 @@ function resolveAndReserve(
   const [first] = [...primariesOf(members).filter((node) => hit.includes(node)), ...leaders];
   const leader = first === undefined ? {} : { leader: first };
   if (found.kind === 'skipped') return { ...leader, ...found };
-  const spared = entry.except === triggerTarget ? triggeredAt : entry.except;
-  const healthy = spared === 'faulty' ? healthyNodes(nodes, before, roles) : undefined;
-  const targets = found.nodes.filter((node) => healthy?.includes(node) ?? node !== spared);
+  const targets = found.nodes.filter((node) => !isSpared(node));
   if (targets.length === 0)
     return { ...leader, kind: 'skipped', reason: `it spares ${found.nodes.join(', ')}` };
   const harms =

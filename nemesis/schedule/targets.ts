@@ -24,6 +24,8 @@ export interface Members {
   readonly shardOf?: (leader: Node) => string | undefined;
   /** The effects of the active faults. */
   readonly harms?: readonly Harm[];
+  /** The nodes that the entry spares. A target that has a choice takes them last. */
+  readonly spared?: readonly Node[];
   /** By default, all nodes have the same role. */
   readonly roles?: Roles;
 }
@@ -77,10 +79,10 @@ const skipped = (reason: string): Resolution => ({ kind: 'skipped', reason });
  * Shuffles the nodes, with running ones first: a fault has no further effect on one that is down or
  * paused.
  */
-function shuffled({ nodes, harms = [] }: Members, random: Random): readonly Node[] {
+function shuffled({ nodes, harms = [], spared = [] }: Members, random: Random): readonly Node[] {
   const idle = stoppedNodes(harms);
-  const order = shuffle(random, nodes);
-  return [...order.filter((node) => !idle.has(node)), ...order.filter((node) => idle.has(node))];
+  const rank = (node: Node): number => (spared.includes(node) ? 2 : Number(idle.has(node)));
+  return shuffle(random, nodes).toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** A random non-empty set of nodes whose loss leaves a connected quorum; empty if there is none. */
@@ -163,7 +165,8 @@ export function resolveTarget(
   const noFollower =
     primaries.length > 1 ? 'every node leads a shard' : 'the leader is the only node';
   const idle = stoppedNodes(members.harms ?? []);
-  const running = followers.filter((node) => !idle.has(node));
+  const eligible = followers.filter((node) => !members.spared?.includes(node));
+  const running = eligible.filter((node) => !idle.has(node));
   const order = () => inOrder(shuffled(members, random), leader, withLeader);
   switch (target) {
     case 'leader':
@@ -172,7 +175,10 @@ export function resolveTarget(
       return resolved(followers, noFollower);
     case 'follower':
       if (followers.length === 0) return skipped(noFollower);
-      return resolved([pick(random, running.length > 0 ? running : followers)], 'no follower');
+      return resolved(
+        [pick(random, [running, eligible].find(({ length }) => length > 0) ?? followers)],
+        'no follower',
+      );
     case 'one':
       return resolved(order().slice(0, 1), 'there is no node');
     case 'minority':

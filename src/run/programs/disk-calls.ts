@@ -13,8 +13,14 @@ import type { Machine } from '../../sim/runtime/kernel/machine.ts';
 import type { VirtualProcess } from '../../sim/runtime/kernel/process.ts';
 import { running } from '../../sim/runtime/kernel/running.ts';
 
+/** Whether a call is the first after the same previous call: of any node, and of its own. */
+interface Novelty {
+  readonly inCluster: boolean;
+  readonly atNode: boolean;
+}
+
 interface Breakpoint {
-  readonly matches: (node: string, gap: CallGap, isNew: boolean) => boolean;
+  readonly matches: (node: string, gap: CallGap, novelty: Novelty) => boolean;
   readonly fire: (node: string, gap: CallGap) => void;
   readonly error: DiskError | undefined;
   /** The matching calls until it stops one. Those of a process ahead of the timeline count. */
@@ -64,7 +70,8 @@ export class DiskCalls {
     const { before = '', after, count = 1, delay, node: only } = on;
     const [matches, awaitsNew] = [gapMatcher({ before, after }), before === newCall];
     const breakpoint: Breakpoint = {
-      matches: (node, gap, isNew) => node === (only ?? node) && (awaitsNew ? isNew : matches(gap)),
+      matches: (node, gap, { inCluster, atNode }) =>
+        node === (only ?? node) && (awaitsNew ? (only ? atNode : inCluster) : matches(gap)),
       fire: (node, gap) =>
         listener({ node, text: gap.before, ...(awaitsNew && gap.after && { after: gap.after }) }),
       error: entry && !delay ? errorOf(entry) : undefined,
@@ -83,8 +90,8 @@ export class DiskCalls {
     for (const machine of this.#machines) machine.armedDiskErrors = length;
   }
 
-  #isNew({ before, after }: CallGap, process: VirtualProcess): boolean {
-    const key = `${after}\0${before}`;
+  #isNew(scope: string, { before, after }: CallGap, process: VirtualProcess): boolean {
+    const key = `${scope}\0${after}\0${before}`;
     if (after === undefined || this.#seenGaps.has(key)) return false;
     this.#seenGaps.add(key);
     process.effect({ undo: () => this.#seenGaps.delete(key) });
@@ -92,11 +99,12 @@ export class DiskCalls {
   }
 
   #stopAt(gap: CallGap, process: VirtualProcess): DiskError | undefined {
-    const isNew = this.#isNew(gap, process);
-    if (this.#breakpoints.size === 0) return undefined;
     const { machine, simulation } = process;
+    const atNode = this.#isNew(machine.name, gap, process);
+    const novelty = { atNode, inCluster: atNode && this.#isNew('', gap, process) };
+    if (this.#breakpoints.size === 0) return undefined;
     const matching = [...this.#breakpoints].filter(
-      (one) => one.callsLeft > 0 && one.matches(machine.name, gap, isNew),
+      (one) => one.callsLeft > 0 && one.matches(machine.name, gap, novelty),
     );
     const reached = matching.filter(({ callsLeft }) => callsLeft === 1);
     // A kill must keep the stores to mapped files up to this call, and no later ones.

@@ -12,21 +12,23 @@ import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { crash, isolate, noClients, refuse } from './faults.ts';
-import { depose, reset, restart } from './moves.ts';
+import { depose, reset, restart, sweep } from './moves.ts';
 import { crashAt, promote } from './recovery-sequences.ts';
 import { between, upTo } from './sampling.ts';
 import { endOf, type Faults, type Timing } from './sequence.ts';
 import type { FaultSpace } from './space.ts';
-import { sweep } from './storage-episode.ts';
 
-/** How many new messages and new disk calls a catch-up is expected to have. */
-const steps = { messages: 4, calls: 12 };
+/** A catch-up has about this many new messages, such as a rejection and the parts of a snapshot. */
+const messages = 4;
 
-/** Draws a move for about every second new message from `at` on. */
+/** The share of its new disk calls at which the node crashes. Each crash may cost a timeout. */
+const sweptShare = 1 / 3;
+
+/** Draws a move for most new messages from `at` on. */
 function interruptions(random: Random, at: number, node: string, space: FaultSpace): Schedule {
   const { hopMs = 1 } = space;
-  return upTo(steps.messages)
-    .filter(() => random.below(2) === 0)
+  return upTo(messages)
+    .filter(() => random.below(3) > 0)
     .flatMap((i) => {
       const [move, target] = weighted(random, [
         [[reset, triggerTarget], 3],
@@ -58,9 +60,9 @@ export function catchUpFaults(
     target: node,
   };
   const interrupting =
-    random.below(3) > 0
+    random.below(5) < 3
       ? interruptions(random, backAt, node, space)
-      : sweep(random, backAt, steps.calls);
+      : sweep(random, backAt, sweptShare, node);
   const at = backAt + between(random, 4 * t, 6 * t);
   // Further writes may cause another snapshot, which repairs most nodes that are stuck.
   const quiet = { at: backAt, for: at - backAt, fault: noClients, target: 'all' };

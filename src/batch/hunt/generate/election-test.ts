@@ -335,7 +335,7 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
   const isShort = allows(space, 'maintenance') || hasOperations;
   const { episode } = plan.test;
   const isLoadFree = (seconds ?? subject.rate) === undefined;
-  const preload = isLoadFree ? preloadOf(random, plan, space.t) : undefined;
+  const preload = isLoadFree ? preloadOf(random, spec, plan, space.t) : undefined;
   const layout = { episode, fixedMs, hasOperations, isShort, fromMs: preload?.ms ?? 0 };
   const { entries, endMs, survivors } =
     episode === 'storage'

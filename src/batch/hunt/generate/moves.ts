@@ -6,8 +6,10 @@
  */
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
-import { pick, type Random } from '#packages/core/random/random';
+import { triggerTarget } from '#nemesis/schedule/trigger';
+import { fraction, pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
+import { newCall } from '#packages/faulty-folder/model/calls';
 import { campaignOf } from './election-sequences.ts';
 import { blackout, crash, hold, isolate, membership, minorityCut } from './faults.ts';
 import { departures } from './operation-sequences.ts';
@@ -98,6 +100,25 @@ const change: Move = (random, anchor, space) => {
   }));
   return [...(random.below(3) > 0 ? depose(random, anchor, space) : []), ...requests];
 };
+
+/** A small server has about 20 pairs of consecutive disk calls. */
+const sweptCallsMax = 32;
+
+/**
+ * Crashes nodes at this `share` of their new disk calls, or only `node` at its own. A node that
+ * repeats an interrupted update gets further each time, so even a rare update is cut short at many
+ * steps. Most crashes are kills, because a power loss may undo the steps whose order is wrong.
+ */
+export const sweep = (random: Random, at: number, share: number, node?: string): ScheduleEntry[] =>
+  upTo(sweptCallsMax)
+    .filter(() => fraction(random) < share)
+    .map((i) => ({
+      at,
+      on: { before: newCall, count: i + 1, ...(node && { node }) },
+      for: 1,
+      fault: random.below(2) === 0 ? { kind: 'kill' } : crash(random),
+      target: triggerTarget,
+    }));
 
 /**
  * Draws a move and the kind of its trigger. Only an operation test changes the members, because

@@ -5,11 +5,10 @@
  */
 
 import type { Random } from '#packages/core/random/random';
-import { weighted } from '#packages/core/random/weighted';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { hasLowerLimits } from './option-values.ts';
 import type { Plan } from './plan.ts';
-import { between, logUniform } from './sampling.ts';
+import { between, logUniform, stratified } from './sampling.ts';
 
 /**
  * The range of the operations before a storage episode. It spans the usual sizes of batches and the
@@ -18,31 +17,33 @@ import { between, logUniform } from './sampling.ts';
 const storageOperations = { min: 24, max: 160 };
 
 /**
- * The operations that a lagging node misses, by weight. Four in five are writes, so they exceed the
- * round thresholds of 100, 256 and 1 024 entries. The largest cost about six episodes.
+ * The operations that a lagging node misses, in turn. Four in five are writes, so they exceed the
+ * round thresholds of 256 and 1 024 entries. They cost about two and eight other episodes.
  */
-const backlogs = [
-  [140, 2],
-  [330, 5],
-  [1300, 1],
-] as const;
+const longBacklogs = [330, 330, 330, 330, 330, 330, 330, 1300];
 
-/** The range of that backlog if the server's limits are at their lowest. */
+/** The range of every second backlog, and of all if the server's limits are at their lowest. */
 const shortBacklog = { min: 8, max: 32 };
 
-/** The time in ms that a backlog allows for each operation, which is about two syncs. */
-const msPerOperation = 10;
+/** The time in ms that an operation may take beside its sync. */
+const operationMs = 5;
 
 /** Returns the preload of a test whose election timeout is `t` ms, if it has one. */
-export function preloadOf(random: Random, plan: Plan, t: number): TestSpec['preload'] {
-  const { subject, space = {}, test } = plan;
+export function preloadOf(
+  random: Random,
+  { sim }: TestSpec,
+  { subject, space = {}, test, turn }: Plan,
+  t: number,
+): TestSpec['preload'] {
   const isLowered = hasLowerLimits(subject, space);
   if (test.episode === 'catch-up') {
-    const operations = isLowered
-      ? between(random, shortBacklog.min, shortBacklog.max)
-      : weighted(random, backlogs);
+    const operations =
+      isLowered || turn % 2 === 1
+        ? between(random, shortBacklog.min, shortBacklog.max)
+        : stratified(longBacklogs, turn / 2, 'backlogs');
+    const eachMs = operationMs + (sim?.disk.fsyncMs.mean ?? 0);
     // The lagging node may be the leader, so an election may come first.
-    return { operations, ms: 2 * t + operations * msPerOperation };
+    return { operations, ms: Math.ceil(2 * t + operations * eachMs) };
   }
   if (test.episode !== 'storage' || isLowered || random.below(3) === 0) return undefined;
   return { operations: logUniform(random, storageOperations.min, storageOperations.max), ms: t };

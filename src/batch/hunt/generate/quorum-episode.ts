@@ -6,7 +6,7 @@
  * `t` is the election timeout in ms, and `hopMs` the latency between nodes.
  */
 
-import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
+import type { Schedule } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { campaignOf, elected, seesElections, statusMs } from './election-sequences.ts';
@@ -21,17 +21,12 @@ const timeouts = { election: 2.25, quorum: 3.75 };
 /** A single round would not repay the start of its cluster. */
 const rounds = 2;
 
-/**
- * Returns the nodes that are neither the old leader nor the node that takes the step. Until the
- * election is won, the old leader is the only one. A larger cluster loses a random minority.
- */
-function bystanders(
-  { nodes }: FaultSpace,
-  isWon: boolean,
-): Pick<ScheduleEntry, 'target' | 'except' | 'withLeader'> {
-  if (nodes.length > 3) return { target: 'minority', withLeader: false, except: triggerTarget };
-  return { target: 'followers', except: isWon ? 'faulty' : triggerTarget };
-}
+/** A minority without the node that takes the step, and without the old leader. */
+const bystanders = (isWon: boolean) => ({
+  target: 'minority',
+  withLeader: false,
+  except: isWon ? 'faulty' : triggerTarget,
+});
 
 const round: Draw = (random, at, space): Schedule => {
   const { t, hopMs = 1 } = space;
@@ -52,7 +47,7 @@ const round: Draw = (random, at, space): Schedule => {
     ];
   }
   const delay = pick(random, [0, 0, between(random, 1, 4 * hopMs), between(random, 1, t / 2)]);
-  const nodes = random.below(4) === 0 ? { target: triggerTarget } : bystanders(space, isWon);
+  const nodes = random.below(4) === 0 ? { target: triggerTarget } : bystanders(isWon);
   return [
     { ...away, for: 2 * timeouts.election * t, until: { ...step, delay: delay + statusMs } },
     { ...leaving, ...nodes, at: at + Math.ceil(t / 2), on: { ...step, delay } },

@@ -37,7 +37,7 @@ const search = [
   'protocol',
   'catch-up',
   'storage',
-  'protocol',
+  'io',
 ] as const;
 
 const countOf = (kind: string, kinds: readonly string[]): number =>

@@ -7,10 +7,10 @@
  */
 
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
-import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
+import type { Trigger } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { anyCall, newCall } from '#packages/faulty-folder/model/calls';
+import { anyCall } from '#packages/faulty-folder/model/calls';
 import { compose } from './compose.ts';
 import {
   crash,
@@ -22,7 +22,7 @@ import {
   refuse,
   tornWrite,
 } from './faults.ts';
-import { depose } from './moves.ts';
+import { depose, sweep } from './moves.ts';
 import { between, upTo } from './sampling.ts';
 import { type Draw, endOf, type Faults, type Timing } from './sequence.ts';
 import { allows, canIsolate, type FaultSpace } from './space.ts';
@@ -157,27 +157,13 @@ const tornWrites: Draw<Storage> = (random, at, space) => {
 
 /** A server may stop after a disk error until it restarts, so only one node gets any. */
 const diskError: Draw<Storage> = (random, at, { t, nodes }) => [
-  { at, for: t, fault: pick(random, [noSpace(random), failedSync]), target: pick(random, nodes) },
+  {
+    at,
+    for: t,
+    fault: pick(random, [noSpace(random), { ...failedSync, once: false }]),
+    target: pick(random, nodes),
+  },
 ];
-
-/** A small server has about 20 pairs of consecutive disk calls. */
-const sweptCallsMax = 32;
-
-/**
- * Crashes nodes at most of their new disk calls, from the start. A node that repeats an interrupted
- * update gets one call further each time, so even a rare update is cut short at every step. Most
- * crashes are kills, because a power loss may undo the steps whose order is wrong.
- */
-export const sweep = (random: Random, at: number, calls: number): Schedule =>
-  upTo(calls)
-    .filter(() => random.below(4) > 0)
-    .map((i) => ({
-      at,
-      on: { before: newCall, count: i + 1 },
-      for: 1,
-      fault: random.below(2) === 0 ? { kind: 'kill' } : crash(random),
-      target: triggerTarget,
-    }));
 
 /**
  * Draws a round. A deposition or an outage makes nodes write what they seldom do: votes,
@@ -236,7 +222,7 @@ export function storageFaults(
   const lastMs = Math.ceil(maxLag * t);
   // The calls of plain appends pass first, so that the sweep does not end a preload at once.
   const isSwept = random.below(undisturbedOneIn) > 0;
-  const entries = isSwept ? [...sweep(random, Math.ceil(fromMs / 10), sweptCallsMax)] : [];
+  const entries = isSwept ? sweep(random, Math.ceil(fromMs / 10), 3 / 4) : [];
   let at = fromMs + between(random, t / 2, t);
   for (let left = fixedMs ? Infinity : rounds; left > 0; left -= 1) {
     const drawn = round(random, at, space);
