@@ -362,6 +362,8 @@ export interface Operator {
    * change may still be committed.
    */
   settled(): Promise<void>;
+  /** From `ms` after this call on, no request waits for its confirmation any longer. */
+  giveUpAfter?(ms: number): void;
   /**
    * The voters as each member reports them, if it does. Adopts a change that has committed late.
    */

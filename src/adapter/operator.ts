@@ -108,6 +108,8 @@ export class UserOperator implements Operator {
   #membersError: string | undefined;
   #hasChanged = false;
   #mayHaveStaleMembers = false;
+  #hasGivenUp = false;
+  readonly #givingUp = Promise.withResolvers<void>();
 
   constructor(system: System, nodes: OperatorHooks, cluster: Cluster, timing: OperatorTiming) {
     this.#timing = timing;
@@ -266,6 +268,13 @@ export class UserOperator implements Operator {
         await this.#time.sleep(this.#timing.rejoinMs);
       }
       await this.#refreshMembers();
+    });
+  }
+
+  giveUpAfter(ms: number): void {
+    void this.#time.sleep(ms, false).then(() => {
+      this.#hasGivenUp = true;
+      this.#givingUp.resolve();
     });
   }
 
@@ -484,7 +493,9 @@ export class UserOperator implements Operator {
     let why: string | undefined;
     // The last attempt has only the time that is left, and its timeout would hide the reason.
     const timeout = () =>
-      deadline().then(() => Promise.reject(new Error(why ?? `${timeoutTag} in ${patienceMs} ms`)));
+      Promise.race([deadline(), this.#givingUp.promise]).then(() =>
+        Promise.reject(new Error(why ?? `${timeoutTag} in ${patienceMs} ms`)),
+      );
     let isAccepted = false;
     for (let polls = 0; ; polls += 1) {
       try {
@@ -497,7 +508,7 @@ export class UserOperator implements Operator {
       }
       const seen = await mismatch();
       if (seen === undefined) return { kind: 'confirmed' };
-      if (this.#time.nowMs() > deadlineMs)
+      if (this.#time.nowMs() > deadlineMs || this.#hasGivenUp)
         return { kind: 'unconfirmed', ...(why === undefined ? seen : { why }) };
       if (hasExited?.()) isAccepted = false;
       await this.#time.sleep(hasExited?.() ? rejoinMs : backoffMs(pauseMs, polls, maxPauseMs));

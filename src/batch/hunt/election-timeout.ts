@@ -8,6 +8,7 @@
 import type { History } from '#packages/core/history/operation';
 import { writeDowntimes } from '#packages/core/metrics/write-downtimes';
 import type { Verdict } from '../../run/analyze/verdict.ts';
+import { electionTimeoutOf } from '../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { adapterOf } from '../../systems/index.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
@@ -17,7 +18,7 @@ import { declaredSpace } from './generate/declared.ts';
 import { clientsPerNode } from './generate/election-test.ts';
 import { isolate } from './generate/faults.ts';
 import { variedOptions } from './generate/option-values.ts';
-import { electionTimeoutOf, faultSpaceOf } from './generate/space.ts';
+import { faultSpaceOf } from './generate/space.ts';
 import { usualWorkload } from './generate/workload.ts';
 import { newSymptoms } from './known/match.ts';
 import type { HuntSubject } from './subject.ts';

@@ -8,6 +8,7 @@
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { fraction, independentStream, pick, type Random } from '#packages/core/random/random';
+import { electionTimeoutOf } from '../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { bystandersOf, cutsFor, drawSuccession } from '../../system-kind/succession.ts';
 import { compose } from './generate/compose.ts';
@@ -16,7 +17,6 @@ import { crashKinds, isolate } from './generate/faults.ts';
 import {
   allowedOf,
   allows,
-  electionTimeoutOf,
   eventTriggers,
   type FaultSpace,
   faultSpaceOf,

@@ -5,6 +5,7 @@
  */
 
 import { SeedFailure } from '#packages/core/errors';
+import type { FoundBy } from '../../run/analyze/verdict.ts';
 import { leadsIn } from '../../run/leads.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import { notDeterministic } from '../../run/programs/run-program.ts';
@@ -33,6 +34,15 @@ interface Searched {
 }
 
 /**
+ * Whether a failure counts only with the whole final phase. A stall does, and so does an exit after
+ * a membership change, for whose confirmation an episode hardly waits. Any other failure is real,
+ * even if that phase happens to hide it.
+ */
+const needsFinalPhase = (by: FoundBy, { schedule }: TestSpec): boolean =>
+  by === 'liveness' ||
+  (by === 'crash' && schedule.some(({ fault }) => fault.kind === 'membership'));
+
+/**
  * Runs the episodes until one fails, and continues each from its suspected stall. The suspect is
  * the one that fails, or else the first with a wanted lead.
  */
@@ -57,9 +67,8 @@ export async function searchEpisodes(
     workMs += workMsOf(spec, outcome);
     const symptoms = newSymptoms(outcome.verdict);
     if (symptoms.length > 0) {
-      // Only a stall needs the whole final phase. Any other failure is real, even if that phase
-      // happens to hide it.
-      const suspects = symptoms.every(({ by }) => by === 'liveness') ? [spec] : [spec, minimal];
+      const isDoubtful = symptoms.every(({ by }) => needsFinalPhase(by, spec));
+      const suspects = isDoubtful ? [spec] : [spec, minimal];
       return { explored: { ...explored, suspects: 1 }, workMs, suspects };
     }
     if (leadsIn(outcome.verdict).some(({ signature }) => wantsLead(signature))) withLead ??= spec;

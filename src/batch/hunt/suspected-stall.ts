@@ -13,10 +13,10 @@ import { isReadOnly } from '#packages/core/metrics/read-only';
 import { canMakeProgress } from '#packages/core/roles';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import { nodesOf } from '../../run/spec/build-spec.ts';
+import { electionTimeoutOf } from '../../run/spec/election-timeout.ts';
 import { rolesOf } from '../../run/spec/roles.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { canCheckSurvivors } from './generate/final-checks.ts';
-import { electionTimeoutOf } from './generate/space.ts';
 
 /** Most elections are over, and have served a write, after so many timeouts and message delays. */
 const election = { timeouts: 2.75, hops: 8 };

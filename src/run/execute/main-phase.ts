@@ -3,14 +3,13 @@
 import { clients, type Generator, phases, timeLimit } from '#packages/core/generator/index';
 import { amendableScript } from '#packages/core/generator/script';
 import { amendableTimeLimit, variableStagger } from '#packages/core/generator/time';
-import { systems } from '../../systems/index.ts';
 import { dutyCycle, inBursts } from '../interpreter/bursts.ts';
 import { lazily, pause, unless } from '../interpreter/phases.ts';
 import { aimableWorkloads, withAimedRequests } from '../load/aimed-requests.ts';
 import type { Placement } from '../load/choosing.ts';
 import { withPreload } from '../load/preload.ts';
 import { onDemand } from '../load/spare-clients.ts';
-import { known } from '../spec/known.ts';
+import { electionTimeoutOf } from '../spec/election-timeout.ts';
 import { rolesOf } from '../spec/roles.ts';
 import type { Nemesis } from './nemesis.ts';
 import { nodeOf } from './run-clients.ts';
@@ -45,7 +44,7 @@ function aimed(run: RunningTest, paced: Generator): Generator {
   const { spec, workload } = run;
   const { finalReads: reads } = workload;
   if (reads === undefined || !aimableWorkloads.includes(spec.workload)) return paced;
-  const timeoutMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
+  const timeoutMs = electionTimeoutOf(spec);
   return withAimedRequests(paced, {
     ...placementOf(run),
     read: (key) => reads.read(key),

@@ -17,9 +17,8 @@ import {
 import { type Playing, playWithRetries } from '#nemesis/schedule/retries';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import type { PlayedEpisode } from '../../system-kind/stage.ts';
-import { systems } from '../../systems/index.ts';
 import { isLeaderless } from '../spec/build-spec.ts';
-import { known } from '../spec/known.ts';
+import { electionTimeoutOf } from '../spec/election-timeout.ts';
 import { nodesByRegion } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { faultStreamIn, type TestSpec } from '../spec/spec.ts';
@@ -99,6 +98,9 @@ export function startNemesis(run: RunningTest): Nemesis {
   };
 }
 
+/** The election timeouts for which an episode of a server's search awaits its last requests. */
+const episodePatience = 2;
+
 /** Returns whether the operator's last request has taken effect, once the faults have ended. */
 function watchMembers(
   run: RunningTest,
@@ -111,6 +113,9 @@ function watchMembers(
     const mayChange = run.spec.schedule.some(({ fault }) => faults.get(fault.kind)?.onRequest);
     isSettled = operator === undefined || !mayChange;
     if (isSettled) return;
+    // A lost request would use up its patience, which takes longer than a whole episode.
+    if (run.spec.sim?.minimalFinalPhase)
+      operator?.giveUpAfter?.(episodePatience * electionTimeoutOf(run.spec));
     const settled = over().then(() => operator?.settled());
     void settled.catch(() => undefined).then(() => (isSettled = true));
   });
@@ -160,7 +165,7 @@ function playSchedule(
   const { spec, stage } = run;
   if (stage.episode) return { over: healedWhen(signal, stage.episode), isOwing: () => false };
   const { world } = stage.system;
-  const electionMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
+  const electionMs = electionTimeoutOf(spec);
   const firstNodes = [...world.nodes];
   const planned = ({ schedule }: TestSpec) =>
     validateSchedule(schedule, { nodes: firstNodes, faults });

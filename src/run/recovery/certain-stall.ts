@@ -4,11 +4,10 @@
  */
 
 import type { Generator } from '#packages/core/generator/index';
-import { systems } from '../../systems/index.ts';
 import type { RunningTest } from '../execute/running-test.ts';
 import { unless } from '../interpreter/phases.ts';
 import { unservedIn } from '../rules/probes.ts';
-import { known } from '../spec/known.ts';
+import { electionTimeoutOf } from '../spec/election-timeout.ts';
 import type { Survival } from './survivors.ts';
 
 /** The final reads of a cluster that recovers may show a worse failure. */
@@ -36,7 +35,7 @@ export class CertainStall {
   limit(finalPhase: Generator): Generator {
     if (this.#errors.length === 0) return finalPhase;
     const { spec, stage, recorder } = this.#run;
-    const timeoutMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
+    const timeoutMs = electionTimeoutOf(spec);
     const dueNs = stage.timeline.nowNs() + graceTimeouts * timeoutMs * 1e6;
     let [next, isServed, failsAlike] = [recorder.operations.length, false, false];
     return unless(() => {

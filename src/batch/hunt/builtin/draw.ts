@@ -11,7 +11,7 @@ import { longestRttMs } from '#packages/core/regions';
 import { traceKindOf } from '../../../builtin/consensus/algorithm-kind.ts';
 import { defaultMaxSessions } from '../../../builtin/consensus/state-machine/sessions.ts';
 import { eventNames } from '../../../builtin/consensus/words.ts';
-import { known } from '../../../run/spec/known.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
 import { buildTest, fittingNodes, takesOddValues } from '../generate/build.ts';
@@ -68,7 +68,7 @@ export const defaultKinds = ({ system }: HuntSubject): readonly string[] =>
 export function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   const algorithm = algorithmOf(spec.system);
   const events = algorithm && traceKindOf(algorithm) ? eventNames(algorithm) : [];
-  const t = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
+  const t = electionTimeoutOf(spec);
   const triggers = [...events.map((event) => ({ event })), ...diskTriggers];
   return faultSpaceOf(spec, subject.nemesis ?? drawnKinds, t, triggers);
 }

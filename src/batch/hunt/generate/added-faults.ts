@@ -9,13 +9,14 @@
 import type { Schedule, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random, shuffle } from '#packages/core/random/random';
 import { nodesOf } from '../../../run/spec/build-spec.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { algorithmOf } from '../../../systems/index.ts';
 import { compose, inTimeOrder } from './compose.ts';
 import { hold, isDiskError } from './faults.ts';
 import type { Plan } from './plan.ts';
 import { between, logUniform } from './sampling.ts';
-import { electionTimeoutOf, type FaultSpace } from './space.ts';
+import type { FaultSpace } from './space.ts';
 
 /** The fault kinds that restart a node or cause an election. Messages are held across these. */
 const disruptiveKinds = ['kill', 'power-loss', 'pause', 'partition', 'transfer'];

@@ -11,6 +11,7 @@ import { usesOneKey } from '../../../run/recovery/sentinel.ts';
 import { whyNoStableLeader } from '../../../run/rules/calm-leader.ts';
 import { unknownTolerance } from '../../../run/rules/claims.ts';
 import { toleranceOf } from '../../../run/rules/traits.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import { isExcluded } from '../../../run/spec/possible-faults.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
@@ -18,7 +19,7 @@ import { type FinalCheck, finalChecks } from '../../../system-kind/tolerance.ts'
 import { algorithmOf } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { upTo } from './sampling.ts';
-import { electionTimeoutOf, spareOf } from './space.ts';
+import { spareOf } from './space.ts';
 import type { Strategy } from './strategy.ts';
 
 const tooFewNodes: Miss = { cause: 'the cluster is too small', remedy: 'test more nodes' };

@@ -11,6 +11,7 @@
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { adapterOf, hasOwnIo } from '../../../systems/index.ts';
@@ -37,7 +38,6 @@ import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.t
 import {
   allows,
   diskTriggers,
-  electionTimeoutOf,
   eventTriggers,
   type FaultSpace,
   faultSpaceOf,

@@ -11,6 +11,7 @@ import { fraction, independentStream, pick, type Random } from '#packages/core/r
 import type { HuntSpace } from '../../../adapter/system.ts';
 import { outageFaultOf } from '../../../run/recovery/outages.ts';
 import { toleranceOf } from '../../../run/rules/traits.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import { refuseExcluded } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type Episode, longestKeyLife } from '../../../system-kind/episode.ts';
@@ -24,7 +25,7 @@ import { drawStalls } from './goroutine-stalls.ts';
 import { variedOptions } from './option-values.ts';
 import { huntPlanOf } from './plan.ts';
 import { stratified, upTo } from './sampling.ts';
-import { electionTimeoutOf, spareOf } from './space.ts';
+import { spareOf } from './space.ts';
 import { competingProposals } from './workload.ts';
 
 /**

@@ -6,6 +6,7 @@
 
 import { pick, type Random } from '#packages/core/random/random';
 import { valueSizeWithin } from '#workloads/value-size';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import { compose, inTimeOrder } from './compose.ts';
@@ -13,7 +14,7 @@ import { clientsPerNode } from './election-test.ts';
 import type { Plan } from './plan.ts';
 import { between } from './sampling.ts';
 import { endOf, relative } from './sequence.ts';
-import { electionTimeoutOf, type FaultSpace } from './space.ts';
+import type { FaultSpace } from './space.ts';
 
 /** The length of the longest fault sequence of any situation, in election timeouts. */
 const longestSequence = 17;

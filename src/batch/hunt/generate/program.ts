@@ -11,6 +11,7 @@
  */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import { stallsItself } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptionName } from '../../../sim/modelled.ts';
@@ -25,7 +26,7 @@ import { episodeTest } from './episode-test.ts';
 import { finalCheckTurns, withFinalChecks, withTurns } from './final-checks.ts';
 import { type Plan, planOf } from './plan.ts';
 import { shuffledKinds, withShortSchedule } from './schedule.ts';
-import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
+import { type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
 import { adapterFaultSpace, swarmTest } from './swarm.ts';
 import { drawWorkload } from './workload.ts';

@@ -7,6 +7,7 @@
 import { independentStream, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { servedBy } from '../../../run/spec/abilities.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import { compacts, drawLogBounds } from '../builtin/conditions.ts';
@@ -17,7 +18,7 @@ import { kindsOf, toleratedKinds } from './declared.ts';
 import { finalCheckTurns, withFinalChecks, withTurns } from './final-checks.ts';
 import { type Plan, planOf } from './plan.ts';
 import { shuffledKinds, withShortSchedule } from './schedule.ts';
-import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
+import { type FaultSpace, faultSpaceOf } from './space.ts';
 import type { Strategy } from './strategy.ts';
 import { swarmTest } from './swarm.ts';
 import { drawWorkload } from './workload.ts';

@@ -40,10 +40,6 @@ export const diskTriggers = (['write', 'fsync', 'rename'] as const).map((disk) =
 export const eventTriggers = (spec: TestSpec): readonly Trigger[] =>
   canObserve('event', spec) ? eventNamesOf(spec).map((event) => ({ event })) : [];
 
-/** The election timeout of a test's system, in ms. Throws BadInput for an unknown system. */
-export const electionTimeoutOf = (spec: Pick<TestSpec, 'system' | 'systemOptions'>): number =>
-  known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
-
 /** How many nodes of a test can be down without losing the quorum. */
 export const spareOf = (spec: TestSpec): number => expendable(nodesOf(spec), rolesOf(spec)).length;
 

@@ -12,6 +12,7 @@
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { HuntSpace } from '../../../adapter/system.ts';
 import type { TestRequest } from '../../../run/spec/build-spec.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import { needsPeers } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { isElectionLayout, type TestSettings } from '../situations/situation.ts';
@@ -24,13 +25,7 @@ import { optionTurns, variedOptions } from './option-values.ts';
 import { withOwnFaults } from './own-faults.ts';
 import type { Plan } from './plan.ts';
 import { between, logUniform } from './sampling.ts';
-import {
-  diskTriggers,
-  electionTimeoutOf,
-  eventTriggers,
-  type FaultSpace,
-  faultSpaceOf,
-} from './space.ts';
+import { diskTriggers, eventTriggers, type FaultSpace, faultSpaceOf } from './space.ts';
 import { drawLoad, withSwarmSchedule } from './swarm-size.ts';
 import { drawWorkload } from './workload.ts';
 

@@ -10,9 +10,9 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { explorerFor, named } from '../../../run/loop/run-stepped.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type Action, digestOf } from '../../../system-kind/episode.ts';
-import { electionTimeoutOf } from '../generate/space.ts';
 import type { Run } from '../runner.ts';
 import { inputWorkMs } from '../work.ts';
 import { fewerActions } from './fewer-actions.ts';

@@ -10,8 +10,8 @@ import { fieldOf } from '#packages/core/fields';
 import type { History, Operation } from '#packages/core/history/operation';
 import { type FaultWindow, struckBy } from '#packages/core/metrics/faults';
 import type { ProgramFields } from '../../../run/execute/simulated-run.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { electionTimeoutOf } from '../generate/space.ts';
 import type { Requests, Write } from './requests.ts';
 
 /** What a run offers for deciding which situations it reached. */

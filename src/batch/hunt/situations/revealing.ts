@@ -10,7 +10,7 @@
 
 import { type FaultWindow, struckBy } from '#packages/core/metrics/faults';
 import { isReadOnly } from '#packages/core/metrics/read-only';
-import { electionTimeoutOf } from '../generate/space.ts';
+import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import {
   type Condition,
   crash,
