@@ -105,7 +105,7 @@ export interface Occurrence {
   readonly node: Node;
   /** The log line, or the name of the event, operation or assertion. */
   readonly text: string;
-  /** For `before: new`: the node's previous disk call. */
+  /** For `before`, in simulation: the node's previous disk call. */
   readonly after?: string;
 }
 

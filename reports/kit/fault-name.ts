@@ -29,7 +29,7 @@ export const onsetMs = ({ begunMs, startMs }: Pick<FaultFigures, 'begunMs' | 'st
 export interface Injection
   extends Pick<
     FaultFigures,
-    'kind' | 'target' | 'resolved' | 'leader' | 'parameters' | 'observation'
+    'kind' | 'target' | 'resolved' | 'leader' | 'diskCalls' | 'parameters' | 'observation'
   > {
   readonly strikes?: readonly Pick<
     NonNullable<FaultFigures['strikes']>[number],

@@ -74,7 +74,15 @@ export function firingInWords(fault: Injection): string {
   const isCutOff = strikes.some((strike) => strike.kind === 'cut');
   const subject = { ...subjectOf(fault, hitOf(fault)), isCutOff };
   const direction = isRollback(fault) ? ' (a rollback)' : '';
-  return faultInWords(kind, subject, parameters) + direction + shutdownsInWords(fault);
+  const details = direction + shutdownsInWords(fault) + diskCallsInWords(fault);
+  return faultInWords(kind, subject, parameters) + details;
+}
+
+/** ` (triggered at n1 between "create log.tmp" and "write log.tmp")`, or nothing. */
+function diskCallsInWords({ diskCalls }: Injection): string {
+  if (diskCalls === undefined) return '';
+  const { node, after, before } = diskCalls;
+  return ` (triggered at ${node} between "${after}" and "${before}")`;
 }
 
 /** The same fault upgrades a node and rolls it back, so only its evidence tells which it did. */

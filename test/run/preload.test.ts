@@ -7,14 +7,14 @@ import { withPreload } from '#src/run/load/preload';
 const nodeOf = (thread) => `n${1 + (thread % 3)}`;
 
 /** Returns the requests of 3 s, which are paced at one per second after the preload. */
-function requestsOf(leaders: string[], latencyMs: number) {
+function requestsOf(leaders: string[], latencyMs: number, type = 'ok') {
   const preloaded = withPreload(
     lift(() => ({ f: 'write', key: 'k', value: 1 })),
     { operations: 20, ms: 500 },
     { leaders: () => leaders, nodeOf },
     (rest) => delay(1000, rest),
   );
-  const answer = () => ({ afterNs: latencyMs * 1e6, completion: { type: 'ok' } });
+  const answer = () => ({ afterNs: latencyMs * 1e6, completion: { type } });
   const { invocations } = simulate(timeLimit(3000, preloaded), Object({ concurrency: 6, answer }));
   return invocations.map(
     ({ operation, thread }) => [Math.floor(operation.time / 1e6), nodeOf(thread)] as const,
@@ -28,8 +28,12 @@ describe('a preload', () => {
     assert.deepEqual(requests.slice(0, 20), expected);
     assert.deepEqual(
       requests.slice(20).map(([ms]) => ms),
-      [90, 1090, 2090],
+      [100, 1100, 2100],
     );
+  });
+
+  it('does not count operations that fail', () => {
+    assert.equal(requestsOf(['n2'], 10, 'fail').filter(([ms]) => ms < 500).length, 100);
   });
 
   it('uses all clients if no leader is known', () => {

@@ -74,6 +74,12 @@ const startOf = (injected: Operation, strikes: readonly StrikeWindow[]): number 
     ...strikes.filter(({ endNs }) => endNs <= injected.time).map(({ startNs }) => startNs),
   );
 
+function diskCallsIn(trigger: unknown): FaultWindow['diskCalls'] {
+  const [node, after, before] = ['node', 'after', 'text'].map((name) => fieldOf(trigger, name));
+  if (typeof after !== 'string') return undefined;
+  return { node: text(node, '?'), after, before: text(before, '?') };
+}
+
 function windowOf(
   op: Operation,
   healing: Operation | undefined,
@@ -83,6 +89,7 @@ function windowOf(
   const parameters = fieldOf(op.value, 'parameters');
   const leader = fieldOf(op.value, 'leader');
   const hit = fieldOf(op.value, 'hit');
+  const diskCalls = diskCallsIn(fieldOf(op.value, 'trigger'));
   const strikes = strikesIn(healing);
   const noEffect = fieldOf(fieldOf(healing?.value, 'detail'), 'noEffect');
   const outcome = outcomeOf(fieldOf(op.value, 'outcome'));
@@ -95,6 +102,7 @@ function windowOf(
     resolved: names(fieldOf(op.value, 'resolved')),
     ...(hit === undefined ? {} : { hit: names(hit) }),
     ...(typeof leader === 'string' ? { leader } : {}),
+    ...(diskCalls && { diskCalls }),
     startNs: startOf(op, strikes),
     endNs: healing?.time ?? ('reason' in outcome ? op.time : historyEndNs),
     ...(strikes.length === 0 ? {} : { strikes }),

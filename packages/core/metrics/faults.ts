@@ -39,6 +39,7 @@ export interface FaultWindow {
   /** The resolved nodes on which it took effect, if some were skipped. */
   readonly hit?: readonly string[];
   readonly leader?: string;
+  readonly diskCalls?: NonNullable<FaultFigures['diskCalls']>;
   /** When its injection began. */
   readonly begunNs?: number;
   /** When it had taken effect. */
@@ -154,6 +155,7 @@ function figures(view: View, fault: FaultWindow, span: Span | undefined): FaultF
     target: fault.target,
     resolved: hitBy(fault),
     ...(fault.leader === undefined ? {} : { leader: fault.leader }),
+    ...(fault.diskCalls && { diskCalls: fault.diskCalls }),
     ...(fault.begunNs === undefined ? {} : { begunMs: fault.begunNs / 1e6 }),
     startMs: fault.startNs / 1e6,
     endMs: fault.endNs / 1e6,

@@ -121,6 +121,8 @@ export interface FaultFigures extends FaultImpact {
   readonly resolved: readonly string[];
   /** The leader at the time of injection, if one was known. */
   readonly leader?: string;
+  /** Set if a simulated node triggered it between two of its disk calls. */
+  readonly diskCalls?: { readonly node: string; readonly after: string; readonly before: string };
   /**
    * The affected nodes and their intervals; a rolling kill hits one after another. Omitted for
    * faults that do not affect whole nodes.

@@ -59,7 +59,7 @@ function periodsOf(spec: TestSpec, history: History): Period[] {
  * Returns the longest end of a period in which the quorum has had an update to serve and has
  * acknowledged none, if that is long enough to suspect a stall.
  */
-export function suspectedStall(spec: TestSpec, history: History): Period | undefined {
+function suspectedStall(spec: TestSpec, history: History): Period | undefined {
   const updates = pairs(history).filter(({ invoke }) => !isReadOnly(invoke));
   const servedNs = updates.flatMap(({ completion }) =>
     completion?.type === 'ok' ? [completion.time] : [],
@@ -87,7 +87,7 @@ export function stallContinuation(
   { history, faults }: Pick<SimulatedOutcome, 'history' | 'faults'>,
   kinds: readonly string[],
 ): TestSpec | undefined {
-  const stall = suspectedStall(spec, history);
+  const stall = canCheckSurvivors(spec, kinds) ? suspectedStall(spec, history) : undefined;
   if (stall === undefined) return undefined;
   const endMs = Math.floor(stall.untilNs / 1e6) - 1;
   // The heal waits for the last requests, and no node may return meanwhile.
@@ -99,12 +99,5 @@ export function stallContinuation(
       return { ...timed, for: entry.for + 3 * spec.opTimeoutMs };
     });
   const survivors = [...stall.quorum];
-  const test = {
-    ...spec,
-    schedule,
-    time: endMs / 1000,
-    finalChecks: ['survivors' as const],
-    survivors,
-  };
-  return canCheckSurvivors(test, kinds) ? test : undefined;
+  return { ...spec, schedule, time: endMs / 1000, finalChecks: ['survivors'], survivors };
 }

@@ -73,7 +73,7 @@ export class DiskCalls {
       matches: (node, gap, { inCluster, atNode }) =>
         node === (only ?? node) && (awaitsNew ? (only ? atNode : inCluster) : matches(gap)),
       fire: (node, gap) =>
-        listener({ node, text: gap.before, ...(awaitsNew && gap.after && { after: gap.after }) }),
+        listener({ node, text: gap.before, ...(gap.after && { after: gap.after }) }),
       error: entry && !delay ? errorOf(entry) : undefined,
       callsLeft: count,
     };

@@ -16,7 +16,12 @@ const subject = { system, workload: 'register' };
 const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
 
 const has = (name) => (spec) => spec.schedule.some(({ sequence }) => sequence === name);
-const [isStorage, isIo] = [has('storage'), has('io-faults')];
+const [isStorage, isIo, isQuorum, isCatchUp] = [
+  'storage',
+  'io-faults',
+  'bare-quorums',
+  'catch-up',
+].map(has);
 
 describe("a server's search", () => {
   before(() => {
@@ -28,7 +33,7 @@ describe("a server's search", () => {
       const all = seeds.map((seed) => episodesOf(subject, seed));
       assert.deepEqual(
         all.map(({ length }) => length),
-        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 10 : 0)),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 14 : 0)),
       );
       const episodes = all.flat();
       assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
@@ -46,7 +51,9 @@ describe("a server's search", () => {
 
     it('of which most are small, and about half have only reactions', () => {
       const all = seeds.flatMap((seed) => episodesOf(subject, seed));
-      const episodes = all.filter((spec) => spec.sentinel && !isStorage(spec) && !isIo(spec));
+      const episodes = all.filter(
+        (spec) => spec.sentinel && ![isStorage, isIo, isQuorum, isCatchUp].some((is) => is(spec)),
+      );
       const share = (holds) => episodes.filter(holds).length / episodes.length;
       assert.ok(share(({ nodes }) => nodes === 3) > 0.5);
       const reactive = share(({ schedule }) =>
@@ -55,7 +62,7 @@ describe("a server's search", () => {
       assert.ok(reactive > 0.35 && reactive < 0.65, String(reactive));
     });
 
-    it('of which three in ten interrupt writes, and end with a crash of all nodes', () => {
+    it('of which three in each search interrupt writes, and end with a crash of all nodes', () => {
       for (const fixed of [
         {},
         { time: 1 },
@@ -64,7 +71,7 @@ describe("a server's search", () => {
       ]) {
         const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
         const episodes = all.filter(isStorage);
-        assert.equal(10 * episodes.length, 3 * all.length);
+        assert.equal(14 * episodes.length, 3 * all.length);
         for (const { schedule, time } of episodes) {
           const { at, fault, target } = schedule.at(-1);
           assert.deepEqual([at + 1, target], [Math.round(1000 * (fixed.time ?? time)), 'all']);
@@ -76,28 +83,44 @@ describe("a server's search", () => {
         assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === before)));
     });
 
-    it('of which one in each search has I/O faults, with disk errors on a single node', () => {
-      const searches = seeds.map((seed) => episodesOf(subject, seed)).filter((all) => all.length);
-      for (const episodes of searches) {
-        const [{ schedule }, ...others] = episodes.filter(isIo);
+    it('of which some have I/O faults, with disk errors on a single node', () => {
+      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isIo);
+      assert.ok(episodes.length > 10);
+      for (const { schedule } of episodes) {
         const targets = schedule.filter(isDiskError).map(({ target }) => target);
-        assert.deepEqual([new Set(targets).size, others], [1, []]);
+        assert.equal(new Set(targets).size, 1);
         assert.ok(targets.length === 1 || /^n\d$/.test(targets[0]));
       }
     });
 
-    it('with a preload before their timed faults, unless limits can be lowered or the load is fixed', () => {
+    it('with a long preload, unless limits can be lowered or the load is fixed', () => {
       const limited = { ...subject, system: `${system}-with-limits` };
       const hunt = { options: { snapshotEvery: [4, 1000] } };
       const options = { snapshotEvery: 1000 };
       addSystem({ ...adapter, options, hunt, name: limited.system }, `${limited.system}.ts`);
       const preloaded = (of) =>
         seeds.flatMap((seed) => episodesOf(of, seed)).filter(({ preload }) => preload);
-      for (const other of [limited, { ...subject, rate: 5 }, { ...subject, time: 9 }])
+      for (const other of [
+        { ...subject, rate: 5 },
+        { ...subject, time: 9 },
+      ])
         assert.deepEqual(preloaded(other), []);
-      assert.ok(preloaded(subject).length > 10);
-      for (const { schedule, preload } of preloaded(subject))
+      const longest = (of) => Math.max(...preloaded(of).map(({ preload }) => preload.operations));
+      assert.ok(longest(limited) <= 32 && longest(subject) > 1024);
+      const storage = preloaded(subject).filter(isStorage);
+      assert.ok(storage.length > 10);
+      for (const { schedule, preload } of storage)
         assert.ok(schedule.every(({ at, on }) => on?.before === 'new' || at >= preload.ms));
+    });
+
+    it('in which a node misses the preload, and must complete a quorum in the end', () => {
+      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isCatchUp);
+      assert.ok(episodes.length > 10);
+      for (const { schedule, preload, survivors, finalChecks } of episodes) {
+        const [lag] = schedule;
+        assert.deepEqual([lag.at, lag.for, [lag.target]], [0, preload.ms, survivors]);
+        assert.deepEqual(finalChecks, ['survivors']);
+      }
     });
 
     it('with padded values, if the server stores strings', () => {
@@ -183,6 +206,7 @@ describe("a server's search", () => {
     passes: { kind: 'passed' },
     fails: { kind: 'failed', by: 'checker', symptoms: [{ by: 'checker', signature: 'stale' }] },
     stalls: { kind: 'failed', by: 'liveness', symptoms: [{ by: 'liveness', signature: 'stall' }] },
+    exits: { kind: 'failed', by: 'crash', symptoms: [{ by: 'crash', signature: 'exit' }] },
     known: { kind: 'failed', by: 'checker', symptoms: [{ by: 'checker', known: {} }] },
     lead: { kind: 'undecided', leads: [{ signature: 'new' }] },
     fruitless: { kind: 'undecided', leads: [{ signature: 'old' }] },
@@ -195,10 +219,13 @@ describe("a server's search", () => {
     ['lead fails passes', 1, 2, 1],
     ['passes stalls fails', 1, 2, 1],
     ['unstarted fails', 1, 1, 1],
+    ['exits', 0, 1, 1],
   ] as const) {
     it(`suspects episode ${suspect} of: ${results}`, async () => {
       const names = results.split(' ');
-      const specs = names.map((_, seed) => Object({ system, seed, sim: {} }));
+      const specs = names.map((_, seed) =>
+        Object({ system, seed, sim: {}, schedule: [{ fault: { kind: 'membership' } }] }),
+      );
       const found = await searchEpisodes(specs, {
         subject,
         wantsLead: (signature) => signature === 'new',
@@ -206,11 +233,16 @@ describe("a server's search", () => {
           assert.equal(sim?.minimalFinalPhase, true);
           const verdict = verdicts[names[seed]];
           if (verdict === undefined) throw new SeedFailure('the cluster did not start');
-          return Object({ verdict, counters: { delivered: 10, events: 1, messages: 1 } });
+          return Object({ verdict, history: [], counters: { delivered: 10, events: 1, messages: 1 } });
         },
       });
       // The whole final phase comes first. A safety violation counts without it too.
-      const phases = { fails: [undefined, true], stalls: [undefined], lead: [undefined] };
+      const phases = {
+        fails: [undefined, true],
+        stalls: [undefined],
+        exits: [undefined],
+        lead: [undefined],
+      };
       assert.deepEqual(
         found.suspects.map(({ seed, sim }) => [seed, sim.minimalFinalPhase]),
         (phases[names[suspect]] ?? []).map((isMinimal) => [suspect, isMinimal]),

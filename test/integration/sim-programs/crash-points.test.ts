@@ -5,7 +5,9 @@
 
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { stream } from '#packages/core/random/random';
+import { firingInWords } from '#reports/kit/fault-sentence';
 import { armedLate, deriveChain } from '#src/batch/hunt/crash-points/derive';
 import { upTo } from '#src/batch/hunt/generate/sampling';
 import { adapterFaultSpace } from '#src/batch/hunt/generate/swarm';
@@ -57,6 +59,33 @@ describe('crash points', () => {
     assert.ok(calls.some((on) => isDeepStrictEqual(on, window)));
     const { schedule } = named;
     assert.equal((await runSimulated({ ...spec, schedule })).verdict.kind, 'failed');
+  });
+
+  it('counts the calls that are new to one node, although its peers have made them', async () => {
+    const callsOf = async (node) => {
+      const sweep = upTo(20).map((i) =>
+        at({ before: 'new', count: i + 1, node }, { kind: 'pause' }),
+      );
+      const spec = { ...testOf('none', sweep), nodes: 3, clients: 3 };
+      return faultWindowsOf((await runSimulated(spec)).history).flatMap(
+        (one) => one.diskCalls ?? [],
+      );
+    };
+    for (const node of ['n1', 'n3']) {
+      const own = await callsOf(node);
+      assert.ok(
+        own.some((calls) => isDeepStrictEqual(calls, { node, ...window })),
+        node,
+      );
+    }
+  });
+
+  it("a fault's sentence names the calls between which it came", async () => {
+    const { history } = await runSimulated(testOf('window', [at(window, { kind: 'kill' })]));
+    assert.match(
+      firingInWords(faultWindowsOf(history)[0]),
+      /killed \(triggered at n1 between "remove snapshot" and "rename snapshot"\)$/,
+    );
   });
 
   it('the event log omits the calls that a kill has undone', async () => {

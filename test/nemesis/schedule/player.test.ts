@@ -72,6 +72,18 @@ describe('schedule player', () => {
     assert.deepEqual(only.outcome, { kind: 'skipped', reason: 'it spares n2' });
   });
 
+  it('chooses another node than that of `except`, if the target has a choice', async () => {
+    const entries = ['one', 'follower', 'minority'].flatMap((target, i) =>
+      Array.from({ length: 12 }, (_, j) => {
+        return { at: 100 * (12 * i + j), for: 10, fault: 'pause', target, except: 'n2' };
+      }),
+    );
+    for (const { entry, resolved } of await setUp(planned(entries)).run()) {
+      assert.equal(resolved.length, entry.target === 'minority' ? 2 : 1);
+      assert.ok(!resolved.includes('n2'));
+    }
+  });
+
   it('records a fault as aborted if it gives up after a first step, and undoes that step', async () => {
     const [kill] = planned([{ at: 0, for: 500, fault: 'kill', target: 'n1' }]);
     const inject = async (_, { world, owner }) => {

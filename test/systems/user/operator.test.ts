@@ -50,6 +50,16 @@ const without = (left: string) => (members: readonly string[]) =>
   members.filter((node) => node !== left);
 
 describe("an adapter's administrative operations", () => {
+  it('stop waiting when they are told to give up', async () => {
+    for (const remove of [noOp, () => new Promise<void>(() => undefined)]) {
+      const system = (state) => ({ remove, members: async () => state.members });
+      const { operator } = cluster(system, undefined, { patienceMs: 3_600_000 });
+      const removal = operator.changeMembers(without('n3'));
+      operator.giveUpAfter(1);
+      assert.equal((await removal).kind, 'unconfirmed');
+    }
+  });
+
   it('erase a node only once every member reports its removal, and restore it by `add`', async () => {
     let lagging = 'n2';
     const { operator, members, steps } = cluster((state) => ({

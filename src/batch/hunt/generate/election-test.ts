@@ -97,9 +97,10 @@ const minPollMs = 100;
 
 /**
  * The numbers of keys to choose from. One key shows a stale read. With many, a wrong value survives
- * until its node leads.
+ * until its node leads. An episode has several, because a workload with a single key rules out the
+ * final check `survivors`.
  */
-const activeKeys = [1, 2, 4, 12];
+const activeKeys = { test: [1, 2, 4, 12], episode: [2, 2, 4, 12], storage: [4, 12] };
 
 /**
  * One test in this many delays threads. That reveals races, but blurs the timing of triggered
@@ -260,7 +261,7 @@ function loadOf(spec: TestSpec, { subject, test }: Plan, t: number, random: Rand
   const perTimeout = awaitsProgress(test) ? progressRate : pick(random, rates);
   const rate = Math.max((1000 * perTimeout) / t, minOperations / spec.time);
   const keys = {
-    activeKeys: pick(random, activeKeys.slice(isStorage ? -2 : 0)),
+    activeKeys: pick(random, activeKeys[isStorage ? 'storage' : test.episode ? 'episode' : 'test']),
     operationsPerKey: 150,
   };
   return {

@@ -57,7 +57,7 @@ export function reactions(
   return upTo(pairs).flatMap(() => {
     const { move, trigger } = chooseMove(random, space, hasOperations);
     const step = chooseStep(random, trigger, space);
-    const node = step ? triggerTarget : 'one';
+    const node = step ? triggerTarget : pick(random, space.nodes);
     const target = pick(random, [node, node, 'leader']);
     const delay = pick(random, [0, 0, 1, between(random, 1, 4 * hopMs)]);
     // A shape is new only once, so its reaction is armed only once.

@@ -66,7 +66,8 @@ const layouts = ['elections', 'operations', 'elections', 'elections', 'operation
 /** An episode has too few updates to reach most limits, so only one in this many varies them. */
 const variedLimitsOneIn = 3;
 
-const emptyLogOneIn = 6;
+/** Which protocol episode of a search starts with empty logs. Its layout is `elections`. */
+const emptyLogNumber = 2;
 
 /**
  * Omits the requests that precede a workload. They would commit the first entries of every log
@@ -96,7 +97,7 @@ function protocolEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   const layout = layouts[turn % layouts.length] ?? plan.name;
   const name = plan.required.includes(layout) ? layout : plan.name;
   const settings: TestSettings = {
-    episode: turn % emptyLogOneIn === 1 ? 'empty-log' : 'protocol',
+    episode: turn % countOf('protocol', search) === emptyLogNumber ? 'empty-log' : 'protocol',
     size: size === 'even' && !isEven ? 'replicated' : size,
     ...(turn % variedLimitsOneIn > 0 && { limits: 'lowest' }),
   };

@@ -9,6 +9,7 @@ import type { FaultEvent } from '#nemesis/schedule/player';
 import type { Schedule } from '#nemesis/schedule/schedule';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import { newCall } from '#packages/faulty-folder/model/calls';
 import type { Evidence } from '../../../run/outcome.ts';
 import type { ScriptedTest } from './shrink.ts';
 
@@ -49,7 +50,7 @@ function withNamedCalls(schedule: Schedule, history: History): Schedule {
   );
   return schedule.map((entry, index) => {
     const [{ count: _, ...on } = {}, call] = [entry.on, calls.get(index)];
-    return call ? { ...entry, on: { ...on, ...call } } : entry;
+    return call && on.before === newCall ? { ...entry, on: { ...on, ...call } } : entry;
   });
 }
 
