@@ -1,3 +1,5 @@
+/** The time scale of a test, from which its faults and waits are derived. */
+
 import { systems } from '../../systems/index.ts';
 import { known } from './known.ts';
 import type { TestSpec } from './spec.ts';

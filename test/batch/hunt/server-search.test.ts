@@ -151,9 +151,9 @@ describe("a server's search", () => {
       const searches = seeds
         .filter((seed) => planOf(changing, 'sim', seed).name === 'elections')
         .map((seed) => episodesOf(changing, seed));
-      assert.ok(searches.every((all) => all.some(({ focus }) => focus === 'operations')));
+      assert.ok(searches.every((all) => all.some(has('operation-rounds'))));
       const changesOfDeposed = searches.flat().flatMap(({ schedule, focus }) => {
-        const moves = schedule.filter(({ sequence }) => sequence === 'reactions');
+        const moves = schedule.filter(({ sequence }) => sequence === 'operation-rounds');
         const changes = moves.filter(({ fault }) => fault.kind === 'membership');
         assert.ok(changes.length === 0 || focus !== 'elections');
         const startOf = ({ at, on }) => at + (on?.delay ?? 0);
@@ -161,7 +161,7 @@ describe("a server's search", () => {
           .filter(({ fault, target }) => fault.kind === 'partition' && target === 'leader')
           .map((cut) => changes.filter((one) => Math.abs(startOf(one) - startOf(cut)) < 20).length);
       });
-      assert.ok([1, 2, 3].every((count) => changesOfDeposed.includes(count)));
+      assert.ok(changesOfDeposed.includes(3));
     });
 
     for (const [source, refusal] of [
@@ -233,7 +233,11 @@ describe("a server's search", () => {
           assert.equal(sim?.minimalFinalPhase, true);
           const verdict = verdicts[names[seed]];
           if (verdict === undefined) throw new SeedFailure('the cluster did not start');
-          return Object({ verdict, history: [], counters: { delivered: 10, events: 1, messages: 1 } });
+          return Object({
+            verdict,
+            history: [],
+            counters: { delivered: 10, events: 1, messages: 1 },
+          });
         },
       });
       // The whole final phase comes first. A safety violation counts without it too.

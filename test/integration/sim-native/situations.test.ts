@@ -94,7 +94,7 @@ describe('situations', () => {
 
     it("an election test's search finds concurrent-changes at a deposed leader", async () => {
       const isChange = ({ fault, sequence }) =>
-        sequence === 'reactions' && fault.kind === 'membership';
+        sequence === 'operation-rounds' && fault.kind === 'membership';
       const searched = { ...withMembers, workload: 'register' };
       const episodes = upTo(40)
         .flatMap((round) => episodesOf(searched, seedOf(searched, 'elections', round)))

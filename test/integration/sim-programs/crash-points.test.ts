@@ -74,7 +74,7 @@ describe('crash points', () => {
     for (const node of ['n1', 'n3']) {
       const own = await callsOf(node);
       assert.ok(
-        own.some((calls) => isDeepStrictEqual(calls, { node, ...window })),
+        own.some((calls) => isDeepStrictEqual(calls, { node, ...emptied })),
         node,
       );
     }

@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { upTo } from '#src/batch/hunt/generate/sampling';
 import { episodesOf } from '#src/batch/hunt/generate/server-episodes';
+import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { searchEpisodes } from '#src/batch/hunt/server-search';
 import { runInMemory } from '#src/run/run-in-memory';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { useWarmWorker } from '#test/support/warm-worker';
@@ -51,7 +53,22 @@ const bugs = {
         appendFileSync(segment, 'header', { flush: true });`,
     inStorage(({ on }) => on?.before === 'new'),
   ],
+  'snapshot=200 awaits-lost-snapshot': [
+    '  busy.delete(peer);',
+    "if (reply || prev >= snap.index || !has('awaits-lost-snapshot')) $&",
+    ({ sequence }) => sequence === 'catch-up',
+  ],
 };
+
+/** A candidate never polls again, and grants no pre-vote. Any third node would end that. */
+const deafCandidate = [
+  ["if (has('pre-vote')) await", "if (has('pre-vote') && !isDeaf()) await"],
+  ['granted: m.term > term &&', '$& !isDeaf() &&'],
+  [
+    'function resetTimer',
+    "const isDeaf = () => has('deaf-candidate') && role === 'candidate';\n$&",
+  ],
+];
 
 describe("a server's episodes", () => {
   useWarmWorker();
@@ -61,7 +78,10 @@ describe("a server's episodes", () => {
     cpSync('test/fixtures/verdicts', folder, { recursive: true });
     const file = join(folder, 'raft.mjs');
     const edited = (source, [from, to]) => source.replace(from, to);
-    writeFileSync(file, Object.values(bugs).reduce(edited, readFileSync(file, 'utf8')));
+    writeFileSync(
+      file,
+      [...Object.values(bugs), ...deafCandidate].reduce(edited, readFileSync(file, 'utf8')),
+    );
     system = await loadSystemFile(join(folder, 'raft.yaml'));
   });
   after(() => rmSync(folder, { recursive: true }));
@@ -78,8 +98,27 @@ describe("a server's episodes", () => {
         if ((await verdictOf(episode, bug)) !== 'failed') continue;
         const schedule = episode.schedule.filter((entry) => !isNeeded(entry));
         if ((await verdictOf({ ...episode, schedule }, bug)) === 'failed') continue;
-        return assert.equal(await verdictOf(episode, ''), 'passed');
+        return assert.equal(await verdictOf(episode, bug.replace(/\S+$/, '')), 'passed');
       }
       assert.fail(`none of ${episodes.length} episodes found it`);
     });
+
+  it('find a deadlock of two nodes by continuing a suspected stall', async () => {
+    const subject = {
+      system,
+      workload: 'register',
+      systemOptions: { edits: 'pre-vote deaf-candidate' },
+    };
+    const episodes = upTo(60)
+      .flatMap((seed) => episodesOf(subject, seed + 1))
+      .filter(({ schedule }) => schedule.some(({ sequence }) => sequence === 'bare-quorums'));
+    for (const episode of episodes) {
+      const search = { subject, wantsLead: () => false, run: (spec) => runSimulated(spec) };
+      const [suspect] = (await searchEpisodes([episode], search)).suspects;
+      if (suspect === undefined || suspect === episode) continue;
+      assert.equal((await runSimulated(suspect)).verdict.name, 'majority-serves');
+      return assert.equal(await verdictOf(suspect, 'pre-vote'), 'passed');
+    }
+    assert.fail(`none of ${episodes.length} episodes found it`);
+  });
 });

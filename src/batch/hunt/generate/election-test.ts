@@ -26,6 +26,7 @@ import { ioFaults } from './io-faults.ts';
 import { oneAfterAnother } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { depose } from './moves.ts';
+import { operationFaults } from './operation-episode.ts';
 import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
 import { overlappingFaults } from './overlapping-faults.ts';
 import type { Plan } from './plan.ts';
@@ -155,7 +156,7 @@ interface Layout extends Timing {
  * fast links, and frequent writes that show whether it does.
  */
 const awaitsProgress = ({ episode }: Pick<TestSettings, 'episode'>): boolean =>
-  episode === 'quorum' || episode === 'catch-up';
+  episode === 'quorum' || episode === 'catch-up' || episode === 'operation';
 
 function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults {
   const { fixedMs, hasOperations, episode, isShort } = layout;
@@ -228,6 +229,8 @@ function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faul
 function drawnFaults(random: Random, space: FaultSpace, layout: Layout): Faults {
   const { episode, fixedMs } = layout;
   if (episode === 'io') return onlyReactions(random, space, layout);
+  if (episode === 'operation' && layout.hasOperations)
+    return operationFaults(random, space, fixedMs);
   if (episode === 'quorum' && hasReplicas(space)) return quorumFaults(random, space, fixedMs);
   if (episode === 'catch-up' && hasReplicas(space)) return catchUpFaults(random, space, layout);
   return protocolFaults(random, space, layout);

@@ -72,7 +72,7 @@ export const reset: Move = (_, anchor, { hopMs = 1 }) => [
  * Leadership is transferred. In most moves, the old leader receives nothing from the next
  * candidacy on, and so does not learn the outcome.
  */
-const transfer: Move = (random, anchor, space) => {
+export const transfer: Move = (random, anchor, space) => {
   const fault = { kind: 'transfer', overlap: true, once: true };
   const on = campaignOf(space);
   if (on === undefined || random.below(4) === 0) return [{ ...anchor, for: 1, fault }];
@@ -89,14 +89,14 @@ const requestGapMs = 5;
  * The leader gets up to three membership changes of one kind at once. It has usually just been
  * deposed, so it acts on changes that it cannot commit.
  */
-const change: Move = (random, anchor, space) => {
+export const change: Move = (random, anchor, space) => {
   const kinds = [...departures(space).map(({ fault }) => fault), membership('add')];
   const fault = { ...pick(random, kinds), overlap: true, once: true };
-  const requests = upTo(pick(random, [1, 2, 3])).map((i) => ({
+  const requests = upTo(pick(random, [1, 2, 3, 3])).map((i) => ({
     ...afterwards(anchor, (i + 1) * requestGapMs),
     for: 1,
     fault,
-    target: pick(random, ['follower', 'follower', 'leader']),
+    target: pick(random, ['follower', 'follower', 'follower', 'leader']),
   }));
   return [...(random.below(3) > 0 ? depose(random, anchor, space) : []), ...requests];
 };

@@ -1,7 +1,7 @@
 /**
  * Generates the episodes that a seed searches before an election or operation test of a server. A
- * protocol episode is a short test of either kind, with reactions to the nodes' steps. A storage
- * episode interrupts their writes, and an I/O episode makes their calls fail or time out. All omit
+ * protocol episode is a short test of either kind, with reactions to the nodes' steps. Each other
+ * kind aims at one class of bugs, which unrelated faults would hide, and has its own file. All omit
  * what makes those tests costly: most dimensions of `oneIn`, and all final checks but `survivors`.
  */
 
@@ -26,6 +26,7 @@ import { scheduledTest } from './program.ts';
 const search = [
   'protocol',
   'quorum',
+  'operation',
   'storage',
   'protocol',
   'catch-up',
@@ -61,7 +62,7 @@ const sizes = [
  * The layouts, in turn. A search has both, whichever its own test has, because a short hunt may not
  * reach an operation test.
  */
-const layouts = ['elections', 'operations', 'elections', 'elections', 'operations'] as const;
+const layouts = ['elections', 'operations', 'elections', 'elections', 'elections'] as const;
 
 /** An episode has too few updates to reach most limits, so only one in this many varies them. */
 const variedLimitsOneIn = 3;
@@ -120,6 +121,13 @@ function storageEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   return episodeOf(plan, turn, settings, seed);
 }
 
+/** Most have the largest cluster, in which a minority can become a quorum by removals. */
+function operationEpisode(plan: Plan, turn: number, seed: number): TestSpec {
+  const size = turn % 4 === 3 ? 'replicated' : 'largest';
+  const settings: TestSettings = { episode: 'operation', size, limits: 'lowest' };
+  return episodeOf({ ...plan, name: 'operations' }, turn, settings, seed);
+}
+
 type Generate = (plan: Plan, turn: number, seed: number) => TestSpec;
 
 /** Such an episode has no membership changes, after which the cluster might not spare a node. */
@@ -134,6 +142,7 @@ const generators = {
   protocol: protocolEpisode,
   quorum: withFixedMembers('quorum'),
   'catch-up': withFixedMembers('catch-up'),
+  operation: operationEpisode,
   storage: storageEpisode,
   io: withFixedMembers('io'),
 } satisfies Record<string, Generate>;
@@ -151,6 +160,7 @@ export function episodesOf(subject: ProbedSubject, seed: number): TestSpec[] {
   const canCrash = crashKinds.some(({ kind }) => plan.kinds.includes(kind));
   return search.flatMap((kind, i) => {
     if (kind === 'storage' && !canCrash) return [];
+    if (kind === 'operation' && !plan.required.includes('operations')) return [];
     const number = countOf(kind, search.slice(0, i));
     const turn = plan.turn * countOf(kind, search) + number;
     return generators[kind](plan, turn, mixName(seed, `${kind}/${number}`) >>> 1);

@@ -56,7 +56,14 @@ export interface Situation {
  * What the faults of a server's episode aim at. `empty-log` is a protocol episode that deposes its
  * first leader before any request has succeeded.
  */
-export type EpisodeKind = 'protocol' | 'empty-log' | 'quorum' | 'catch-up' | 'storage' | 'io';
+export type EpisodeKind =
+  | 'protocol'
+  | 'empty-log'
+  | 'quorum'
+  | 'catch-up'
+  | 'operation'
+  | 'storage'
+  | 'io';
 
 /** The parts of a test that are fixed to reach one situation. Whatever it omits is random. */
 export interface TestSettings {
