@@ -76,13 +76,24 @@ export function mostTargets(target: Target, nodes: number): number {
 const skipped = (reason: string): Resolution => ({ kind: 'skipped', reason });
 
 /**
- * Shuffles the nodes, with running ones first: a fault has no further effect on one that is down or
- * paused.
+ * Ranks running nodes first, because a fault has no further effect on one that is down or paused.
+ * Spared nodes are last.
  */
-function shuffled({ nodes, harms = [], spared = [] }: Members, random: Random): readonly Node[] {
+function ranking({ harms = [], spared = [] }: Members): (node: Node) => number {
   const idle = stoppedNodes(harms);
-  const rank = (node: Node): number => (spared.includes(node) ? 2 : Number(idle.has(node)));
-  return shuffle(random, nodes).toSorted((a, b) => rank(a) - rank(b));
+  return (node) => (spared.includes(node) ? 2 : Number(idle.has(node)));
+}
+
+function shuffled(members: Members, random: Random): readonly Node[] {
+  const rank = ranking(members);
+  return shuffle(random, members.nodes).toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** The candidates with the best rank. */
+function preferred(candidates: readonly Node[], members: Members): readonly Node[] {
+  const rank = ranking(members);
+  const best = Math.min(...candidates.map(rank));
+  return candidates.filter((node) => rank(node) === best);
 }
 
 /** A random non-empty set of nodes whose loss leaves a connected quorum; empty if there is none. */
@@ -164,9 +175,6 @@ export function resolveTarget(
   const followers = nodes.filter((node) => !primaries.includes(node));
   const noFollower =
     primaries.length > 1 ? 'every node leads a shard' : 'the leader is the only node';
-  const idle = stoppedNodes(members.harms ?? []);
-  const eligible = followers.filter((node) => !members.spared?.includes(node));
-  const running = eligible.filter((node) => !idle.has(node));
   const order = () => inOrder(shuffled(members, random), leader, withLeader);
   switch (target) {
     case 'leader':
@@ -175,10 +183,7 @@ export function resolveTarget(
       return resolved(followers, noFollower);
     case 'follower':
       if (followers.length === 0) return skipped(noFollower);
-      return resolved(
-        [pick(random, [running, eligible].find(({ length }) => length > 0) ?? followers)],
-        'no follower',
-      );
+      return resolved([pick(random, preferred(followers, members))], 'no follower');
     case 'one':
       return resolved(order().slice(0, 1), 'there is no node');
     case 'minority':

@@ -19,7 +19,7 @@ const has = (name) => (spec) => spec.schedule.some(({ sequence }) => sequence ==
 const [isStorage, isIo, isQuorum, isCatchUp] = [
   'storage',
   'io-faults',
-  'bare-quorums',
+  'quorum-rounds',
   'catch-up',
 ].map(has);
 

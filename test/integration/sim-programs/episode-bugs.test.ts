@@ -111,7 +111,7 @@ describe("a server's episodes", () => {
     };
     const episodes = upTo(60)
       .flatMap((seed) => episodesOf(subject, seed + 1))
-      .filter(({ schedule }) => schedule.some(({ sequence }) => sequence === 'bare-quorums'));
+      .filter(({ schedule }) => schedule.some(({ sequence }) => sequence === 'quorum-rounds'));
     for (const episode of episodes) {
       const search = { subject, wantsLead: () => false, run: (spec) => runSimulated(spec) };
       const [suspect] = (await searchEpisodes([episode], search)).suspects;

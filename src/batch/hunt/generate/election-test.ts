@@ -59,6 +59,7 @@ const latencies = [1 / 60, 1 / 25, 1 / 12, 1 / 6];
  * few requests, logs are also often equal, so that any node can win.
  */
 const rates = [1, 1, 2, 2, 5];
+/** The rate of an episode that awaits progress, at which a short gap in the writes shows. */
 const progressRate = 2.5;
 /** The least number of operations. With fewer, a test might have no successful write. */
 const minOperations = 30;

@@ -63,6 +63,6 @@ export function quorumFaults(random: Random, space: FaultSpace, fixedMs?: number
   const endMs = fixedMs ?? startMs + rounds * roundMs - t;
   const entries = upTo(Math.ceil((endMs - startMs) / roundMs))
     .flatMap((i) => round(random, startMs + i * roundMs, space))
-    .map((entry) => ({ ...entry, sequence: 'bare-quorums' }));
+    .map((entry) => ({ ...entry, sequence: 'quorum-rounds' }));
   return { entries, endMs };
 }
