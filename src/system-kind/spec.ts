@@ -109,8 +109,8 @@ export const specSchema = z.strictObject({
   /** Whether a new leader gets requests at once, and its rivals a read after each update. */
   aimsRequests: z.boolean().optional(),
   /**
-   * The workload begins with this many operations without pauses, at the leader if one is known. It
-   * is paced from `ms` on at the latest.
+   * The workload has no pauses until this many operations have succeeded, at the leader if one is
+   * known. It is paced from `ms` on at the latest.
    */
   preload: z.strictObject({ operations: z.int().min(1), ms: z.number().positive() }).optional(),
   /** A client reconnects after this many operations. If omitted, only after an error. */

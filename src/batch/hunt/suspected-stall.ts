@@ -16,7 +16,7 @@ import { nodesOf } from '../../run/spec/build-spec.ts';
 import { electionTimeoutOf } from '../../run/spec/election-timeout.ts';
 import { rolesOf } from '../../run/spec/roles.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import { canCheckSurvivors } from './generate/final-checks.ts';
+import { canCheckSurvivors, untilHeal } from './generate/final-checks.ts';
 
 /** Most elections are over, and have served a write, after so many timeouts and message delays. */
 const election = { timeouts: 2.75, hops: 8 };
@@ -90,13 +90,12 @@ export function stallContinuation(
   const stall = canCheckSurvivors(spec, kinds) ? suspectedStall(spec, history) : undefined;
   if (stall === undefined) return undefined;
   const endMs = Math.floor(stall.untilNs / 1e6) - 1;
-  // The heal waits for the last requests, and no node may return meanwhile.
   const schedule = faults
     .filter(({ entry }) => entry.at < endMs)
     .map(({ entry, startNs, endNs }) => {
       if (startNs > endMs * 1e6 || endNs < endMs * 1e6) return entry;
       const { until: _, ...timed } = entry;
-      return { ...timed, for: entry.for + 3 * spec.opTimeoutMs };
+      return untilHeal(timed, spec);
     });
   const survivors = [...stall.quorum];
   return { ...spec, schedule, time: endMs / 1000, finalChecks: ['survivors'], survivors };

@@ -28,13 +28,16 @@ const reachesEnd = (entry: ScheduleEntry, time: number): boolean =>
   entry.at + entry.for >= Math.floor(1000 * time);
 
 /**
- * Extends the faults that reach the end of the workload until the final heal. That heal waits for
+ * Extends a fault that reaches the end of the workload until the final heal. That heal waits for
  * the last requests, and the cluster must not recover meanwhile.
  */
-const extendedUntilHeal = ({ schedule, time, opTimeoutMs }: TestSpec): ScheduleEntry[] =>
-  schedule.map((entry) =>
-    reachesEnd(entry, time) ? { ...entry, for: entry.for + 3 * opTimeoutMs } : entry,
-  );
+export const untilHeal = (entry: ScheduleEntry, { opTimeoutMs }: TestSpec): ScheduleEntry => ({
+  ...entry,
+  for: entry.for + 3 * opTimeoutMs,
+});
+
+const extendedUntilHeal = (spec: TestSpec): ScheduleEntry[] =>
+  spec.schedule.map((entry) => (reachesEnd(entry, spec.time) ? untilHeal(entry, spec) : entry));
 
 const applies = (check: FinalCheck, spec: TestSpec, kinds: readonly string[]): boolean =>
   check === 'survivors'
