@@ -18,6 +18,7 @@ import { storeBugs } from './bugs/stores.ts';
 import { tinyraftBugs } from './bugs/tinyraft-bugs.ts';
 import { tinyraftExtensionBugs } from './bugs/tinyraft-extensions.ts';
 import { tinyraftFeatureBugs } from './bugs/tinyraft-features.ts';
+import { tinyraftProtocolBugs } from './bugs/tinyraft-protocols.ts';
 import { heldOutBugs } from './held-out/bugs.ts';
 import { heldOutServerBugs } from './held-out/servers.ts';
 
@@ -39,6 +40,7 @@ export const catalogue: readonly Bug[] = [
   ...tinyraftBugs,
   ...tinyraftExtensionBugs,
   ...tinyraftFeatureBugs,
+  ...tinyraftProtocolBugs,
   ...heldOutServerBugs,
 ];
 
