@@ -108,7 +108,7 @@ $&`,
 const batch = 'let entries = unsent[..unsent.len().min(MAX_BATCH)].to_vec();';
 
 /** A message has about as many bytes as the largest value, and its entries count by position. */
-const sizedBatches: readonly Edit[] = [
+export const sizedBatches: readonly Edit[] = [
   entrySize,
   ['const MAX_BATCH: usize = 64;', '$&\nconst MAX_BATCH_BYTES: usize = 1024;'],
   [

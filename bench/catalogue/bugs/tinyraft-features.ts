@@ -49,7 +49,7 @@ export const rewrittenLog: readonly Edit[] = [
 ];
 
 /** A node undoes a failed write of its log and keeps running. A failed sync still ends it. */
-const survivedWrites: readonly Edit[] = [
+export const survivedWrites: readonly Edit[] = [
   ['Read, Write};\nuse std::path', 'Read, Seek, Write};\nuse std::path'],
   [
     'entries: Vec<Entry>) -> io::Result<()> {',

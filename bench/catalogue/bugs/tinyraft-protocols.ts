@@ -45,7 +45,7 @@ const frames: readonly Edit[] = [
 ];
 
 /** A node syncs its log before it counts or acknowledges entries, unless they are durable. */
-const syncedIndex: readonly Edit[] = [
+export const syncedIndex: readonly Edit[] = [
   [
     'self.file.get_ref().sync_data()',
     `Ok(())
