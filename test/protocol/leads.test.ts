@@ -241,8 +241,8 @@ describe('a forced election', () => {
 
   it('of servers gets as many as its budget of work allows', async () => {
     for (const [effort, events, count] of [
-      ['full', 5000, 200],
-      ['full', 59_000, 20],
+      ['full', 5000, 100],
+      ['full', 59_000, 10],
       ['full', 999_000, 4],
       ['short', 5000, 40],
       ['short', 999_000, 2],

@@ -27,7 +27,7 @@ const continuationCounts = { full: 240, short: 240, brief: 12 };
  * test if that is more, so that a large server gets several too.
  */
 const serverWork = {
-  full: { ms: 6000, tests: 4 },
+  full: { ms: 3000, tests: 4 },
   short: { ms: 1200, tests: 2 },
   brief: { ms: 1, tests: 0 },
 };
@@ -63,7 +63,7 @@ export interface Pursued<Ran> {
 
 const hasNewFailure = ({ outcome }: Run): boolean => newSymptoms(outcome.verdict).length > 0;
 
-const leadStepIn = ({ invariants }: SimulatedOutcome): LeadStep | undefined =>
+export const leadStepIn = ({ invariants }: SimulatedOutcome): LeadStep | undefined =>
   invariants?.leads?.[0]?.events?.at(-1);
 
 async function pursueEpisode<Ran extends Run>(

@@ -5,15 +5,19 @@
  */
 
 import { SeedFailure } from '#packages/core/errors';
+import { remarksIn } from '#packages/core/history/long';
 import type { FoundBy } from '../../run/analyze/verdict.ts';
 import { leadsIn } from '../../run/leads.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
 import { notDeterministic } from '../../run/programs/run-program.ts';
+import { isCrash } from '../../run/rules/external-causes.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Explored } from '../../system-kind/episode.ts';
 import type { Attempt } from './attempt.ts';
 import { huntPlanOf } from './generate/plan.ts';
 import { newSymptoms } from './known/match.ts';
+import { leadStepIn, pursueLead } from './pursue-lead.ts';
+import type { Run } from './runner.ts';
 import { refusalIn } from './situations/refusal.ts';
 import type { HuntSubject } from './subject.ts';
 import { stallContinuation } from './suspected-stall.ts';
@@ -21,7 +25,7 @@ import { workMsOf } from './work.ts';
 
 interface Search {
   readonly subject: HuntSubject;
-  /** Whether an episode that has this lead, and no failure, is worth a test. */
+  /** Whether this lead is still worth continuations and a test. */
   readonly wantsLead: (signature: string) => boolean;
   readonly run: (spec: TestSpec) => Promise<SimulatedOutcome>;
 }
@@ -29,53 +33,95 @@ interface Search {
 interface Searched {
   readonly explored: Explored;
   readonly workMs: number;
+  /** How many continuations were run from the episodes' leads. */
+  readonly continuations: number;
   /** The tests to try in turn, until one confirms what an episode has shown. */
   readonly suspects: readonly TestSpec[];
 }
 
-/**
- * Whether a failure counts only with the whole final phase. A stall does, and so does an exit after
- * a membership change, for whose confirmation an episode hardly waits. Any other failure is real,
- * even if that phase happens to hide it.
- */
-const needsFinalPhase = (by: FoundBy, { schedule }: TestSpec): boolean =>
-  by === 'liveness' ||
-  (by === 'crash' && schedule.some(({ fault }) => fault.kind === 'membership'));
+type Ran = Run<SimulatedOutcome>;
+
+/** A correct design may show a lead in most episodes, so a search pursues at most this many. */
+const maxPursuits = 3;
+
+const withMinimalFinalPhase = (spec: TestSpec): TestSpec => ({
+  ...spec,
+  ...(spec.sim && { sim: { ...spec.sim, minimalFinalPhase: true } }),
+});
+
+/** Whether all nodes that have exited were asked to leave the cluster. */
+function areExitsDepartures({ history, faults }: SimulatedOutcome): boolean {
+  const leaving = faults
+    .filter(({ entry: { fault } }) => fault.kind === 'membership' && fault['change'] !== 'add')
+    .flatMap(({ resolved }) => resolved);
+  const exits = remarksIn(history).filter(isCrash);
+  return exits.length > 0 && exits.every(({ node = '' }) => leaving.includes(node));
+}
 
 /**
- * Runs the episodes until one fails, and continues each from its suspected stall. The suspect is
- * the one that fails, or else the first with a wanted lead.
+ * Whether a failure counts only with the whole final phase. A stall does, and so does the exit of a
+ * node that was asked to leave, because an episode hardly waits for the confirmation. Any other
+ * failure is real, even if that phase happens to hide it.
+ */
+const needsFinalPhase = (by: FoundBy, outcome: SimulatedOutcome): boolean =>
+  by === 'liveness' || (by === 'crash' && areExitsDepartures(outcome));
+
+/** Returns the tests that confirm the failure of a run, or none if it has no new failure. */
+function suspectsOf({ spec, outcome }: Ran): TestSpec[] {
+  const symptoms = newSymptoms(outcome.verdict);
+  if (symptoms.length === 0) return [];
+  const isDoubtful = symptoms.every(({ by }) => needsFinalPhase(by, outcome));
+  return isDoubtful ? [spec] : [spec, withMinimalFinalPhase(spec)];
+}
+
+/**
+ * Runs the episodes until one fails, and continues each from its lead or its suspected stall. The
+ * suspect is the run that fails, or else the first episode with a wanted lead.
  */
 export async function searchEpisodes(
   episodes: readonly TestSpec[],
   { subject, wantsLead, run }: Search,
 ): Promise<Searched> {
   const explored = { episodes: 0, inputs: 0, suspects: 0 };
-  let workMs = 0;
-  let withLead: TestSpec | undefined;
+  const spent = { workMs: 0, continuations: 0 };
+  const withLeads: TestSpec[] = [];
   const { kinds } = huntPlanOf(subject, 'sim');
-  const queue = [...episodes];
-  for (let spec = queue.shift(); spec !== undefined; spec = queue.shift()) {
-    const minimal = { ...spec, ...(spec.sim && { sim: { ...spec.sim, minimalFinalPhase: true } }) };
-    const outcome = await run(minimal).catch((error: unknown) => {
+
+  async function runBriefly(spec: TestSpec): Promise<Ran> {
+    const outcome = await run(withMinimalFinalPhase(spec));
+    explored.inputs += outcome.counters.delivered;
+    spent.workMs += workMsOf(spec, outcome);
+    return { spec, outcome };
+  }
+
+  async function continued(ran: Ran): Promise<Ran | undefined> {
+    const { spec, outcome } = ran;
+    if (!leadsIn(outcome.verdict).some(({ signature }) => wantsLead(signature))) {
+      const continuation = stallContinuation(spec, outcome, kinds);
+      return continuation && runBriefly(continuation);
+    }
+    withLeads.push(spec);
+    if (withLeads.length > maxPursuits) return undefined;
+    // No fault can follow a lead in the final phase, so it seldom reaches harm.
+    const isLate = (leadStepIn(outcome)?.timeNs ?? Infinity) > 1e9 * spec.time;
+    const effort = isLate ? 'brief' : 'short';
+    const { continuations, harmful } = await pursueLead(ran, { kinds, effort, run: runBriefly });
+    spent.continuations += continuations;
+    return harmful;
+  }
+
+  for (const spec of episodes) {
+    const ran = await runBriefly(spec).catch((error: unknown) => {
       // The hunt's tests report a cluster that does not start, unless it only refuses an even size.
       if (!(error instanceof SeedFailure)) throw error;
     });
-    if (outcome === undefined || refusalIn(spec.seed, spec, subject, outcome)) continue;
+    if (ran === undefined || refusalIn(spec.seed, spec, subject, ran.outcome)) continue;
     explored.episodes += 1;
-    explored.inputs += outcome.counters.delivered;
-    workMs += workMsOf(spec, outcome);
-    const symptoms = newSymptoms(outcome.verdict);
-    if (symptoms.length > 0) {
-      const isDoubtful = symptoms.every(({ by }) => needsFinalPhase(by, spec));
-      const suspects = isDoubtful ? [spec] : [spec, minimal];
-      return { explored: { ...explored, suspects: 1 }, workMs, suspects };
-    }
-    if (leadsIn(outcome.verdict).some(({ signature }) => wantsLead(signature))) withLead ??= spec;
-    const continuation = episodes.includes(spec) && stallContinuation(spec, outcome, kinds);
-    if (continuation) queue.unshift(continuation);
+    const last = suspectsOf(ran).length > 0 ? ran : await continued(ran);
+    const suspects = last ? suspectsOf(last) : [];
+    if (suspects.length > 0) return { explored: { ...explored, suspects: 1 }, ...spent, suspects };
   }
-  return { explored, workMs, suspects: withLead ? [withLead] : [] };
+  return { explored, ...spent, suspects: withLeads.slice(0, 1) };
 }
 
 /**
