@@ -16,7 +16,10 @@ import { nodesOf } from '../../run/spec/build-spec.ts';
 import { electionTimeoutOf } from '../../run/spec/election-timeout.ts';
 import { rolesOf } from '../../run/spec/roles.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import { elected } from './generate/election-sequences.ts';
 import { canCheckSurvivors, untilHeal } from './generate/final-checks.ts';
+
+type Played = Pick<SimulatedOutcome, 'history' | 'faults'>;
 
 /** Most elections are over, and have served a write, after so many timeouts and message delays. */
 const election = { timeouts: 2.75, hops: 8 };
@@ -55,16 +58,29 @@ function periodsOf(spec: TestSpec, history: History): Period[] {
     .map((period, i, all) => ({ ...period, untilNs: all[i + 1]?.fromNs ?? endNs }));
 }
 
+/** The time that a fault may take from its trigger to its effect. */
+const injectionNs = 10e6;
+
+/** Whether a fault that awaited an election has ended the period. Its quorum was only slow. */
+const endsAtElection = ({ untilNs }: Period, faults: Played['faults']): boolean =>
+  faults.some(
+    ({ entry, outcome, startNs }) =>
+      entry.on?.event === elected.event &&
+      outcome.kind === 'installed' &&
+      Math.abs(startNs - untilNs) < injectionNs,
+  );
+
 /**
  * Returns the longest end of a period in which the quorum has had an update to serve and has
  * acknowledged none, if that is long enough to suspect a stall.
  */
-function suspectedStall(spec: TestSpec, history: History): Period | undefined {
+function suspectedStall(spec: TestSpec, { history, faults }: Played): Period | undefined {
   const updates = pairs(history).filter(({ invoke }) => !isReadOnly(invoke));
   const servedNs = updates.flatMap(({ completion }) =>
     completion?.type === 'ok' ? [completion.time] : [],
   );
-  const unservedEnds = periodsOf(spec, history).map(({ quorum, fromNs, untilNs }) => {
+  const periods = periodsOf(spec, history).filter((one) => !endsAtElection(one, faults));
+  const unservedEnds = periods.map(({ quorum, fromNs, untilNs }) => {
     const sinceNs = Math.max(fromNs, ...servedNs.filter((ns) => ns < untilNs));
     const waiting = updates.find(
       ({ invoke, completion }) =>
@@ -84,13 +100,13 @@ function suspectedStall(spec: TestSpec, history: History): Period | undefined {
  */
 export function stallContinuation(
   spec: TestSpec,
-  { history, faults }: Pick<SimulatedOutcome, 'history' | 'faults'>,
+  played: Played,
   kinds: readonly string[],
 ): TestSpec | undefined {
-  const stall = canCheckSurvivors(spec, kinds) ? suspectedStall(spec, history) : undefined;
+  const stall = canCheckSurvivors(spec, kinds) ? suspectedStall(spec, played) : undefined;
   if (stall === undefined) return undefined;
   const endMs = Math.floor(stall.untilNs / 1e6) - 1;
-  const schedule = faults
+  const schedule = played.faults
     .filter(({ entry }) => entry.at < endMs)
     .map(({ entry, startNs, endNs }) => {
       if (startNs > endMs * 1e6 || endNs < endMs * 1e6) return entry;

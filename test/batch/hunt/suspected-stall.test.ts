@@ -9,8 +9,8 @@ const ms = 1e6;
 
 /** `writes` are the times at which n1 gets a write, each with that of its acknowledgement. */
 function continuationOf(entries, writes, more = {}) {
-  const schedule = entries.map(([at, until, target, kind = 'kill']) => {
-    return { at, for: until - at, fault: { kind }, target };
+  const schedule = entries.map(([at, until, target, kind = 'kill', on]) => {
+    return { at, for: until - at, fault: { kind }, target, ...(on && { on }) };
   });
   const request = { system, world: 'sim', workload: 'register', nodes: 3, time: 20, schedule };
   const spec = { ...buildSpec(Object(request), 1), sentinel: true, ...more };
@@ -31,7 +31,8 @@ function continuationOf(entries, writes, more = {}) {
   });
   const history = [...injections, ...requests].toSorted((a, b) => a.time - b.time);
   const faults = schedule.map((entry) => {
-    return { entry, startNs: entry.at * ms, endNs: (entry.at + entry.for) * ms };
+    const outcome = { kind: 'installed' };
+    return { entry, outcome, startNs: entry.at * ms, endNs: (entry.at + entry.for) * ms };
   });
   return stallContinuation(spec, Object({ history, faults }), kinds);
 }
@@ -65,6 +66,11 @@ describe('the continuation of a suspected stall', () => {
     ['the quorum has served at last', [outage], [[2500, 5500], recovery]],
     ['it has had no write for long', [outage], [[4000], recovery]],
     ['a node of the quorum was down meanwhile', [outage, [4000, 4010, 'n2']], [[2500], recovery]],
+    [
+      'its election has triggered the next fault',
+      [outage, [6000, 6400, 'n2', 'kill', { event: 'becomeLeader' }]],
+      [[2500], recovery],
+    ],
     ['there is no quorum', [outage, [2000, 6000, 'n2']], [[2500], recovery]],
     ['its clients were cut off', [outage, [2000, 6000, 'n1', 'client-cut']], [[2500], recovery]],
     ['no key is known to work', [outage], [[2500], recovery], { sentinel: false }],
