@@ -106,8 +106,11 @@ export const specSchema = z.strictObject({
    * over both.
    */
   bursts: z.strictObject({ activeMs: z.int().min(1), idleMs: z.int().min(0) }).optional(),
-  /** Whether a new leader gets requests at once, and its rivals a read after each update. */
-  aimsRequests: z.boolean().optional(),
+  /**
+   * After each election, every node that claims to lead gets one of these numbers of requests at
+   * once. Rivals of a node also get a read after each of its updates.
+   */
+  leaderBursts: z.array(z.int().min(0)).min(1).optional(),
   /**
    * The workload has no pauses until this many operations have succeeded, at the leader if one is
    * known. It is paced from `ms` on at the latest.

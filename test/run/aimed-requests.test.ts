@@ -6,7 +6,7 @@ import { emit, pending } from '#packages/core/generator/source';
 import { withAimedRequests } from '#src/run/load/aimed-requests';
 
 const nodeOf = (thread) => `n${1 + (thread % 3)}`;
-const concurrency = 12;
+const concurrency = 24;
 
 const writes = Object({
   next(context) {
@@ -18,11 +18,12 @@ const writes = Object({
 });
 
 /** Runs a write per second for 10 s. The first of `leadersAt` acknowledges every operation. */
-function run(leadersAt: (ms: number) => string[]) {
+function run(leadersAt: (ms: number) => string[], bursts = [3]) {
   let nowMs = 0;
   const aimed = withAimedRequests(stagger(1000, writes), {
     leaders: () => leadersAt(nowMs),
     nodeOf,
+    bursts,
     read: (key) => ({ f: 'read', key, value: null }),
     pollNs: 100e6,
   });
@@ -58,12 +59,25 @@ describe('aimed requests', () => {
     assert.ok(sent.length > 5 && sent.every(({ f }) => f === 'write'));
   });
 
-  it('give a new leader the next three operations at once', () => {
+  it('give a new leader and the deposed one the next three operations each', () => {
     const soon = run(rivalry).sent.filter(({ f, ms }) => f === 'write' && ms >= 4000 && ms < 4101);
     assert.deepEqual(
-      soon.slice(0, 3).map(({ node }) => node),
-      ['n2', 'n2', 'n2'],
+      soon.slice(0, 6).map(({ node }) => node),
+      ['n2', 'n2', 'n2', 'n1', 'n1', 'n1'],
     );
+  });
+
+  it('leave a client of the deposed leader for reads', () => {
+    const soon = run(rivalry, [99]).sent.filter(({ ms }) => ms >= 4000 && ms < 4101);
+    const writesAt = (at) => soon.filter(({ f, node }) => f === 'write' && node === at).length;
+    assert.deepEqual([writesAt('n2'), writesAt('n1')], [8, 7]);
+  });
+
+  it('draw the size of each burst', () => {
+    const { sent } = run((ms) => [nodeOf(Math.floor(ms / 500))], [1, 4]);
+    const writes = sent.filter(({ f, ms }) => f === 'write' && ms >= 500);
+    const sizes = [...Map.groupBy(writes, ({ ms }) => Math.floor(ms / 500)).values()];
+    assert.deepEqual(new Set(sizes.slice(3).map(({ length }) => length)), new Set([1, 4]));
   });
 
   it('read at a rival after each update, while it claims to lead', () => {

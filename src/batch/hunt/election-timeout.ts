@@ -15,7 +15,7 @@ import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { buildTest, fittingNodes } from './generate/build.ts';
 import { compose } from './generate/compose.ts';
 import { declaredSpace } from './generate/declared.ts';
-import { clientsPerNode } from './generate/election-test.ts';
+import { clientsPerNode } from './generate/election-load.ts';
 import { isolate } from './generate/faults.ts';
 import { variedOptions } from './generate/option-values.ts';
 import { faultSpaceOf } from './generate/space.ts';

@@ -43,10 +43,13 @@ const placementOf = (run: RunningTest): Placement => ({
 function aimed(run: RunningTest, paced: Generator): Generator {
   const { spec, workload } = run;
   const { finalReads: reads } = workload;
-  if (reads === undefined || !aimableWorkloads.includes(spec.workload)) return paced;
+  const { leaderBursts: bursts } = spec;
+  if (bursts === undefined || reads === undefined || !aimableWorkloads.includes(spec.workload))
+    return paced;
   const timeoutMs = electionTimeoutOf(spec);
   return withAimedRequests(paced, {
     ...placementOf(run),
+    bursts,
     read: (key) => reads.read(key),
     pollNs: Math.ceil((timeoutMs * 1e6) / pollsPerTimeout),
   });
@@ -64,7 +67,7 @@ function generated(run: RunningTest, nemesis: Nemesis): Generator {
             () => intervalMs / nemesis.speedup(),
             onDemand(operations, spec, rolesOf(spec).servers.length),
           );
-    return inBursts(spec.bursts, spec.aimsRequests ? aimed(run, timed) : timed);
+    return inBursts(spec.bursts, aimed(run, timed));
   };
   return spec.preload
     ? withPreload(workload.generator, spec.preload, placementOf(run), paced)

@@ -2,7 +2,8 @@
  * Aims requests at a change of leader, as the explorer's adversary does. At a low rate, random
  * requests seldom fall into the short time in which two nodes lead.
  *
- * - A new leader gets the workload's next operations at once.
+ * - After an election, each node that claims to lead gets a burst of the workload's next
+ *   operations. Those of a deposed leader conflict with the entries of its successor.
  * - Once a node has acknowledged an update, its rivals get a read of that key. They are the other
  *   nodes that claim to lead, and the node that acknowledged the previous update.
  */
@@ -11,19 +12,19 @@ import type { Generator } from '#packages/core/generator/generator';
 import { at, emit, pending, sooner } from '#packages/core/generator/source';
 import type { Invocation, Key } from '#packages/core/history/operation';
 import { isReadOnly } from '#packages/core/metrics/read-only';
+import { pick, type Random } from '#packages/core/random/random';
 import { atNodes, type Placement } from './choosing.ts';
 
 /** The workloads whose keys any client may read at any time, without disturbing the others. */
 export const aimableWorkloads: readonly string[] = ['register', 'counter', 'set-full'];
 
 interface Aim extends Placement {
+  /** The numbers of operations to choose from, for each leader after an election. */
+  readonly bursts: readonly number[];
   read(key: Key): Invocation;
   /** How often the generator looks for a new leader. */
   readonly pollNs: number;
 }
-
-/** A new leader gets this many operations, so that one of them is likely to be an update. */
-const operationsPerLeader = 3;
 
 /**
  * The least time from the previous invocation or response to an aimed request. A repro's script
@@ -35,6 +36,8 @@ export const gapNs = 1000;
 interface Due {
   readonly node: string;
   readonly op?: Invocation;
+  /** A deposed leader may not respond, so its burst must leave a client for the reads. */
+  readonly sparesClient?: boolean;
 }
 
 interface State {
@@ -48,6 +51,15 @@ interface State {
   readonly due: readonly Due[];
 }
 
+/** Returns a burst for each leader, if any of them is new. */
+function burstsFor(leaders: readonly string[], state: State, aim: Aim, random: Random): Due[] {
+  const isNew = (node: string): boolean => state.leaders?.includes(node) === false;
+  if (!leaders.some(isNew)) return [];
+  return leaders.flatMap((node) =>
+    Array<Due>(pick(random, aim.bursts)).fill({ node, sparesClient: !isNew(node) }),
+  );
+}
+
 /**
  * Adds aimed requests to a paced workload. A request is dropped if no client of its node is free.
  */
@@ -55,17 +67,15 @@ export function withAimedRequests(paced: Generator, aim: Aim): Generator {
   const wrap = (inner: Generator, state: State): Generator => ({
     next(context) {
       const leaders = aim.leaders();
-      const elected = leaders.filter((node) => state.leaders?.includes(node) === false);
-      const due: Due[] = [
-        ...state.due,
-        ...elected.flatMap((node) => Array.from({ length: operationsPerLeader }, () => ({ node }))),
-      ];
+      const due = [...state.due, ...burstsFor(leaders, state, aim, context.random)];
       const then = (next: Generator): Generator => wrap(next, { ...state, leaders, due });
       const timeNs = Math.max(context.timeNs, state.latestNs + gapNs);
       for (let one = due.shift(); one !== undefined; one = due.shift()) {
         const clients = atNodes(context, [one.node], aim);
         const thread = clients.someFree();
         if (thread === undefined) continue;
+        if (one.sparesClient && clients.someFree((other) => other !== thread) === undefined)
+          continue;
         if (one.op) return emit({ kind: 'invoke', timeNs, thread, op: one.op }, then(inner));
         const next = inner.next(clients);
         if (next.kind === 'op') return emit(at(next.planned, timeNs), then(next.then));

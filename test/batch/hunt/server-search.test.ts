@@ -16,11 +16,12 @@ const subject = { system, workload: 'register' };
 const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
 
 const has = (name) => (spec) => spec.schedule.some(({ sequence }) => sequence === name);
-const [isStorage, isIo, isQuorum, isCatchUp] = [
+const [isStorage, isIo, isQuorum, isCatchUp, isConflict] = [
   'storage',
   'io-faults',
   'quorum-rounds',
   'catch-up',
+  'conflict-rounds',
 ].map(has);
 
 describe("a server's search", () => {
@@ -33,7 +34,7 @@ describe("a server's search", () => {
       const all = seeds.map((seed) => episodesOf(subject, seed));
       assert.deepEqual(
         all.map(({ length }) => length),
-        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 14 : 0)),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 16 : 0)),
       );
       const episodes = all.flat();
       assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
@@ -52,7 +53,9 @@ describe("a server's search", () => {
     it('of which most are small, and about half have only reactions', () => {
       const all = seeds.flatMap((seed) => episodesOf(subject, seed));
       const episodes = all.filter(
-        (spec) => spec.sentinel && ![isStorage, isIo, isQuorum, isCatchUp].some((is) => is(spec)),
+        (spec) =>
+          spec.sentinel &&
+          ![isStorage, isIo, isQuorum, isCatchUp, isConflict].some((is) => is(spec)),
       );
       const share = (holds) => episodes.filter(holds).length / episodes.length;
       assert.ok(share(({ nodes }) => nodes === 3) > 0.5);
@@ -71,7 +74,7 @@ describe("a server's search", () => {
       ]) {
         const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
         const episodes = all.filter(isStorage);
-        assert.equal(14 * episodes.length, 3 * all.length);
+        assert.equal(16 * episodes.length, 3 * all.length);
         for (const { schedule, time } of episodes) {
           const { at, fault, target } = schedule.at(-1);
           assert.deepEqual([at + 1, target], [Math.round(1000 * (fixed.time ?? time)), 'all']);
@@ -83,10 +86,11 @@ describe("a server's search", () => {
         assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === before)));
     });
 
-    it('of which some have I/O faults, with disk errors on a single node', () => {
+    it('of which some have I/O faults, with split messages and disk errors on a single node', () => {
       const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isIo);
       assert.ok(episodes.length > 10);
-      for (const { schedule } of episodes) {
+      for (const { schedule, sim } of episodes) {
+        assert.equal(sim.network.segmentBytes, 1);
         const targets = schedule.filter(isDiskError).map(({ target }) => target);
         assert.equal(new Set(targets).size, 1);
         assert.ok(targets.length === 1 || /^n\d$/.test(targets[0]));
@@ -99,7 +103,7 @@ describe("a server's search", () => {
       const options = { snapshotEvery: 1000 };
       addSystem({ ...adapter, options, hunt, name: limited.system }, `${limited.system}.ts`);
       const preloaded = (of) =>
-        seeds.flatMap((seed) => episodesOf(of, seed)).filter(({ preload }) => preload);
+        seeds.flatMap((seed) => episodesOf(of, 30 + seed)).filter(({ preload }) => preload);
       for (const other of [
         { ...subject, rate: 5 },
         { ...subject, time: 9 },
@@ -107,19 +111,37 @@ describe("a server's search", () => {
         assert.deepEqual(preloaded(other), []);
       const longest = (of) => Math.max(...preloaded(of).map(({ preload }) => preload.operations));
       assert.ok(longest(limited) <= 32 && longest(subject) > 1024);
-      const storage = preloaded(subject).filter(isStorage);
-      assert.ok(storage.length > 10);
-      for (const { schedule, preload } of storage)
-        assert.ok(schedule.every(({ at, on }) => on?.before === 'new' || at >= preload.ms));
     });
 
-    it('in which a node misses the preload, and must complete a quorum in the end', () => {
+    it('that write before a storage episode interrupts anything but a new disk call', () => {
+      const storage = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isStorage);
+      assert.ok(storage.length > 10);
+      for (const { schedule, preload } of storage)
+        assert.ok(
+          schedule.every(({ at, on }) => (on?.before === 'new' ? at > 0 : at >= preload.ms)),
+        );
+    });
+
+    it('in which each deposed leader returns as its successor is deposed', () => {
+      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isConflict);
+      assert.ok(episodes.length > 10);
+      for (const { schedule } of episodes) {
+        const [first, ...later] = schedule.filter(({ fault }) => fault.kind === 'partition');
+        assert.deepEqual([first.target, later.length > 5], ['leader', true]);
+        assert.deepEqual(
+          later.map(({ on }) => on),
+          [first, ...later.slice(0, -1)].map(({ until }, i) => ({ ...until, count: i + 1 })),
+        );
+      }
+    });
+
+    it('in which a node misses the preload, and is then needed by a bare quorum', () => {
       const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isCatchUp);
       assert.ok(episodes.length > 10);
-      for (const { schedule, preload, survivors, finalChecks } of episodes) {
+      for (const { schedule, preload } of episodes) {
         const [lag] = schedule;
-        assert.deepEqual([lag.at, lag.for, [lag.target]], [0, preload.ms, survivors]);
-        assert.deepEqual(finalChecks, ['survivors']);
+        assert.deepEqual([lag.at, lag.for], [0, preload.ms]);
+        assert.equal(schedule.find(({ target }) => target === 'minority').except, lag.target);
       }
     });
 
@@ -206,6 +228,7 @@ describe("a server's search", () => {
     passes: { kind: 'passed' },
     fails: { kind: 'failed', by: 'checker', symptoms: [{ by: 'checker', signature: 'stale' }] },
     stalls: { kind: 'failed', by: 'liveness', symptoms: [{ by: 'liveness', signature: 'stall' }] },
+    leaves: { kind: 'failed', by: 'crash', symptoms: [{ by: 'crash', signature: 'exit' }] },
     exits: { kind: 'failed', by: 'crash', symptoms: [{ by: 'crash', signature: 'exit' }] },
     known: { kind: 'failed', by: 'checker', symptoms: [{ by: 'checker', known: {} }] },
     lead: { kind: 'undecided', leads: [{ signature: 'new' }] },
@@ -219,13 +242,13 @@ describe("a server's search", () => {
     ['lead fails passes', 1, 2, 1],
     ['passes stalls fails', 1, 2, 1],
     ['unstarted fails', 1, 1, 1],
+    ['leaves', 0, 1, 1],
     ['exits', 0, 1, 1],
   ] as const) {
     it(`suspects episode ${suspect} of: ${results}`, async () => {
       const names = results.split(' ');
-      const specs = names.map((_, seed) =>
-        Object({ system, seed, sim: {}, schedule: [{ fault: { kind: 'membership' } }] }),
-      );
+      const entry = { fault: { kind: 'membership', change: 'remove' } };
+      const specs = names.map((_, seed) => Object({ system, seed, sim: {}, schedule: [entry] }));
       const found = await searchEpisodes(specs, {
         subject,
         wantsLead: (signature) => signature === 'new',
@@ -235,7 +258,8 @@ describe("a server's search", () => {
           if (verdict === undefined) throw new SeedFailure('the cluster did not start');
           return Object({
             verdict,
-            history: [],
+            history: [{ process: 'nemesis', type: 'info', f: 'node-exit', node: 'n1' }],
+            faults: [{ entry, resolved: [names[seed] === 'leaves' ? 'n1' : 'n2'] }],
             counters: { delivered: 10, events: 1, messages: 1 },
           });
         },
@@ -244,7 +268,8 @@ describe("a server's search", () => {
       const phases = {
         fails: [undefined, true],
         stalls: [undefined],
-        exits: [undefined],
+        leaves: [undefined],
+        exits: [undefined, true],
         lead: [undefined],
       };
       assert.deepEqual(
@@ -254,6 +279,44 @@ describe("a server's search", () => {
       assert.deepEqual(found.explored, { episodes, inputs: 10 * episodes, suspects });
     });
   }
+
+  /** Searches six episodes that have a lead at `leadMs`. `harms` selects failing continuations. */
+  async function searchWithLeads(leadMs: number, harms = (_: number) => false) {
+    const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).slice(0, 6);
+    const continued = [];
+    const found = await searchEpisodes(episodes, {
+      subject,
+      wantsLead: () => true,
+      async run({ seed, schedule }) {
+        const index = episodes.findIndex((one) => one.seed === seed);
+        const isContinuation = schedule !== episodes[index].schedule;
+        if (isContinuation) continued.push(index);
+        return Object({
+          verdict: isContinuation && harms(index) ? verdicts.fails : verdicts.lead,
+          history: [],
+          invariants: { leads: [{ events: [{ node: 'n1', timeNs: leadMs * 1e6 }] }] },
+          counters: { delivered: 10, events: 5000, messages: 1 },
+        });
+      },
+    });
+    return { ...found, episodes, continued };
+  }
+
+  it('continues a lead at once, and suspects the continuation that fails', async () => {
+    const { suspects, episodes, explored } = await searchWithLeads(1000, (index) => index === 1);
+    assert.deepEqual([explored.episodes, suspects[0].seed], [2, episodes[1].seed]);
+    assert.notDeepEqual(suspects[0].schedule, episodes[1].schedule);
+  });
+
+  for (const [when, leadMs, expected] of [
+    ['during the faults', 1000, [0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2]],
+    ['in the final phase', 99_000, [0, 1, 2]],
+  ] as const)
+    it(`limits the continuations of harmless leads ${when}`, async () => {
+      const { continued, continuations, suspects, episodes } = await searchWithLeads(leadMs);
+      assert.deepEqual([continued, continuations], [expected, expected.length]);
+      assert.deepEqual(suspects, [episodes[0]]);
+    });
 
   /** Confirms a suspect with the whole final phase, and then with the minimal one. */
   function confirm(results: string, own = 'passes') {

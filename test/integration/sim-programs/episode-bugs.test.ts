@@ -21,6 +21,16 @@ const bugs = {
     "log.slice(0, Math.max(Number(has('keeps-first-entry')), change.after - snap.index))",
     ({ sequence }) => sequence === 'empty-log',
   ],
+  'unsynced-replacement': [
+    '{ flush: true });\n  redo',
+    `{ flush: !(has('unsynced-replacement') && change.after < last() - 2) });\n  redo`,
+    ({ sequence, fault }) => sequence === 'conflict-rounds' && fault.kind === 'power-loss',
+  ],
+  'commits-own-entries': [
+    'Math.min(m.commit, prev + m.entries.length)',
+    "has('commits-own-entries') && m.entries.length > 0 ? Math.min(m.commit, last()) : $&",
+    ({ sequence, until }) => sequence === 'catch-up' && until?.event === 'becomeLeader',
+  ],
   'rewrites-in-catch-up': [
     '  const fresh =',
     `if (has('rewrites-in-catch-up') && commit === 0 && m.entries.length > 0)

@@ -4,6 +4,9 @@
  * interrupted. They are recognized by being new: a message of a new shape, or a new disk call. A
  * node that is stuck takes no further step, so no further fault frees it.
  *
+ * A bare quorum then needs the node, for long enough to show a suspected stall. A rotation of
+ * leaders follows, in which the cluster depends on what the node has received.
+ *
  * `t` is the election timeout in ms, and `hopMs` the latency between nodes.
  */
 
@@ -11,12 +14,16 @@ import type { Schedule } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
+import { rotation } from './conflict-episode.ts';
+import { statusMs } from './election-sequences.ts';
 import { crash, isolate, noClients, refuse } from './faults.ts';
 import { depose, reset, restart, sweep } from './moves.ts';
-import { crashAt, promote } from './recovery-sequences.ts';
 import { between, upTo } from './sampling.ts';
-import { endOf, type Faults, type Timing } from './sequence.ts';
-import type { FaultSpace } from './space.ts';
+import { type Anchor, afterwards, type Faults, type Timing } from './sequence.ts';
+import { type FaultSpace, triggerOf } from './space.ts';
+
+/** The durations of the three phases, in election timeouts. */
+const timeouts = { catchUp: 4, needed: 4, rotation: 7 };
 
 /** A catch-up has about this many new messages, such as a rejection and the parts of a snapshot. */
 const messages = 4;
@@ -42,6 +49,24 @@ function interruptions(random: Random, at: number, node: string, space: FaultSpa
 }
 
 /**
+ * Draws the bare quorum that needs the node, and the rotation. A leader that then loses its quorum
+ * may step down, and so free a node that is stuck. If nodes show what they apply, some of these
+ * faults therefore await a write of the node, and otherwise leave it to the final phase.
+ */
+function relianceOn(random: Random, node: string, at: number, space: FaultSpace): Schedule {
+  const { t } = space;
+  const awaitsWrite = triggerOf(space, 'apply') !== undefined && random.below(3) === 0;
+  const start: Anchor = { at, ...(awaitsWrite && { on: { disk: 'write', node } }), target: 'all' };
+  const [neededMs, bystanders] = [timeouts.needed * t, { withLeader: false, except: node }];
+  const later = afterwards(start, neededMs);
+  return [
+    { ...start, for: neededMs, fault: refuse, target: 'minority', ...bystanders },
+    ...(random.below(2) === 0 ? restart(random, afterwards(later, statusMs + 1), space) : []),
+    ...rotation(random, later, timeouts.rotation * t, space),
+  ];
+}
+
+/**
  * Draws the faults of a catch-up episode. Its node returns after the preload, or else after some
  * paced requests.
  */
@@ -63,20 +88,17 @@ export function catchUpFaults(
     random.below(5) < 3
       ? interruptions(random, backAt, node, space)
       : sweep(random, backAt, sweptShare, node);
-  const at = backAt + between(random, 4 * t, 6 * t);
+  const at = backAt + between(random, (timeouts.catchUp - 1) * t, timeouts.catchUp * t);
   // Further writes may cause another snapshot, which repairs most nodes that are stuck.
   const quiet = { at: backAt, for: at - backAt, fault: noClients, target: 'all' };
-  const ending = pick(random, [
-    [quiet],
-    [quiet],
-    [],
-    [crashAt({ at, target: 'all' }, crash(random))],
-    promote(random, { at, target: node }, space),
-  ]);
-  const entries = [lag, ...interrupting, ...ending];
+  const entries = [
+    lag,
+    ...interrupting,
+    ...(random.below(3) > 0 ? [quiet] : []),
+    ...relianceOn(random, node, at, space),
+  ];
   return {
     entries: entries.map((entry) => ({ ...entry, sequence: 'catch-up' })),
-    endMs: fixedMs ?? Math.ceil(Math.max(at, endOf(ending))),
-    survivors: [node],
+    endMs: fixedMs ?? at + (timeouts.needed + timeouts.rotation) * t,
   };
 }

@@ -16,15 +16,15 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { adapterOf, hasOwnIo } from '../../../systems/index.ts';
 import type { TestSettings } from '../situations/situation.ts';
-import { defaultsOf, type HuntSubject } from '../subject.ts';
-import { fixedOptions } from './build.ts';
+import type { HuntSubject } from '../subject.ts';
 import { catchUpFaults } from './catch-up-episode.ts';
 import { compose, inTimeOrder } from './compose.ts';
+import { conflictFaults } from './conflict-episode.ts';
+import { loadOf } from './election-load.ts';
 import { seesElections } from './election-sequences.ts';
 import { crashKinds } from './faults.ts';
 import { ioFaults } from './io-faults.ts';
 import { oneAfterAnother } from './layouts.ts';
-import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { depose } from './moves.ts';
 import { operationFaults } from './operation-episode.ts';
 import { awaitingAgreement, withAbandonedChange } from './operation-sequences.ts';
@@ -38,6 +38,7 @@ import type { Faults, Timing } from './sequence.ts';
 import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import {
   allows,
+  canIsolate,
   diskTriggers,
   eventTriggers,
   type FaultSpace,
@@ -46,7 +47,7 @@ import {
 } from './space.ts';
 import { storageFaults } from './storage-episode.ts';
 
-// Durations and rates in this file are in election timeouts, unless their name has a unit.
+// Durations in this file are in election timeouts, unless their name has a unit.
 
 /**
  * The mean latencies of links to choose from. A slow link leaves time for a fault or a request
@@ -54,15 +55,6 @@ import { storageFaults } from './storage-episode.ts';
  * timeout.
  */
 const latencies = [1 / 60, 1 / 25, 1 / 12, 1 / 6];
-/**
- * The request rates to choose from. They are low, because requests cost more than elections. With
- * few requests, logs are also often equal, so that any node can win.
- */
-const rates = [1, 1, 2, 2, 5];
-/** The rate of an episode that awaits progress, at which a short gap in the writes shows. */
-const progressRate = 2.5;
-/** The least number of operations. With fewer, a test might have no successful write. */
-const minOperations = 30;
 /**
  * The times until which sequences start, if the test has no fixed duration. A long test amortizes
  * the start of its cluster, but its later faults may free a node that earlier ones left stuck.
@@ -83,12 +75,6 @@ const pauses = { min: 0.25, max: 1.5 };
  * is reduced.
  */
 const minDuration = 6;
-const requestTimeout = 1.5;
-/**
- * The longer request timeout that some clients get. It is long enough to receive the response of a
- * leader that was deposed and has rejoined.
- */
-const longRequestTimeout = 10;
 const retryPauses = [0.5, 1.5, 1.5];
 /**
  * The longest pause between two polls for a first leader or an operation, and its least value. At
@@ -96,13 +82,6 @@ const retryPauses = [0.5, 1.5, 1.5];
  */
 const maxPoll = 0.5;
 const minPollMs = 100;
-
-/**
- * The numbers of keys to choose from. One key shows a stale read. With many, a wrong value survives
- * until its node leads. An episode has several, because a workload with a single key rules out the
- * final check `survivors`.
- */
-const activeKeys = { test: [1, 2, 4, 12], episode: [2, 2, 4, 12], storage: [4, 12] };
 
 /**
  * One test in this many delays threads. That reveals races, but blurs the timing of triggered
@@ -113,8 +92,6 @@ const threadDelaysOneIn = 3;
 /** One operation test in this many abandons a membership change. */
 const abandonedOneIn = 4;
 
-const minRequestTimeoutMs = 300;
-const maxRatePerSecond = 50;
 /**
  * The longest duration. Polls and periodic tasks cost by the second, so a system with a long
  * timeout gets fewer sequences.
@@ -132,15 +109,15 @@ const operationTestSequences = [
  * Chooses a sequence that fills the test alone, with its possible durations, or undefined for a
  * test of several sequences. The end of `successive-leaders` can only be estimated, so a next
  * sequence would come late or disturb it. Tests of random faults are short, because only the last
- * faults can leave a node stuck. An episode has its reactions instead, which find more.
+ * faults can leave a node stuck. Episodes have reactions and conflicts instead, which find more.
  */
 function chooseSoleSequence(random: Random, space: FaultSpace, layout: Layout) {
   const { hasOperations, episode } = layout;
-  const hasRandomFaults = !hasOperations && !episode && fits('random-faults', space);
+  const isElectionTest = !hasOperations && !episode;
   return weighted<readonly [SequenceName, readonly number[]] | undefined>(random, [
     [undefined, 4],
-    [['successive-leaders', [32]], !hasOperations && seesElections(space) ? 3 : 0],
-    [['random-faults', [7, 10, 16]], hasRandomFaults ? 4 : 0],
+    [['successive-leaders', [32]], isElectionTest && seesElections(space) ? 3 : 0],
+    [['random-faults', [7, 10, 16]], isElectionTest && fits('random-faults', space) ? 4 : 0],
     [['random-operations', [8, 16]], hasOperations && fits('random-operations', space) ? 3 : 0],
   ]);
 }
@@ -151,13 +128,6 @@ interface Layout extends Timing {
   readonly hasOperations: boolean;
   readonly isShort: boolean;
 }
-
-/**
- * Whether an episode gives the cluster a few election timeouts in which to make progress. It needs
- * fast links, and frequent writes that show whether it does.
- */
-const awaitsProgress = ({ episode }: Pick<TestSettings, 'episode'>): boolean =>
-  episode === 'quorum' || episode === 'catch-up' || episode === 'operation';
 
 function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults {
   const { fixedMs, hasOperations, episode, isShort } = layout;
@@ -232,59 +202,25 @@ function drawnFaults(random: Random, space: FaultSpace, layout: Layout): Faults 
   if (episode === 'io') return onlyReactions(random, space, layout);
   if (episode === 'operation' && layout.hasOperations)
     return operationFaults(random, space, fixedMs);
+  if (episode === 'conflict' && canIsolate(space))
+    return conflictFaults(random, space, fixedMs, maxDurationMs);
   if (episode === 'quorum' && hasReplicas(space)) return quorumFaults(random, space, fixedMs);
   if (episode === 'catch-up' && hasReplicas(space)) return catchUpFaults(random, space, layout);
   return protocolFaults(random, space, layout);
 }
 
+/** These episodes give the cluster only a few election timeouts in which to make progress. */
+const needFastLinks: readonly Layout['episode'][] = ['conflict', 'quorum', 'catch-up', 'operation'];
+
 /** Draws the faults of a test, and makes its links slow from the end of its preload on. */
 function faultsOverSlowLinks(random: Random, given: FaultSpace, layout: Layout): Faults {
-  const choices = awaitsProgress(layout) ? latencies.slice(0, 2) : latencies;
+  const choices = needFastLinks.includes(layout.episode) ? latencies.slice(0, 2) : latencies;
   const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, choices)) : 1;
   const space = { ...given, hopMs };
   const drawn = drawnFaults(random, space, layout);
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
   const slow: ScheduleEntry = { at: layout.fromMs, for: drawn.endMs, fault, target: 'all' };
   return { ...drawn, entries: compose([slow, ...drawn.entries], space, drawn.endMs) };
-}
-
-/**
- * Returns the number of clients for each node. Every node needs clients that are not blocked, since
- * any may become an isolated leader.
- */
-export const clientsPerNode = (subject: HuntSubject): number => (hasLightClients(subject) ? 4 : 2);
-
-function loadOf(spec: TestSpec, { subject, test }: Plan, t: number, random: Random) {
-  // A storage episode needs writes that last until the final reads.
-  const isStorage = test.episode === 'storage';
-  const hasFixedTimeout =
-    (subject.opTimeoutMs ?? subject.regions ?? defaultsOf(subject)?.opTimeoutMs) !== undefined;
-  const opTimeoutMs = hasFixedTimeout
-    ? spec.opTimeoutMs
-    : Math.max(minRequestTimeoutMs, Math.ceil(requestTimeout * t));
-  const perTimeout = awaitsProgress(test) ? progressRate : pick(random, rates);
-  const rate = Math.max((1000 * perTimeout) / t, minOperations / spec.time);
-  const keys = {
-    activeKeys: pick(random, activeKeys[isStorage ? 'storage' : test.episode ? 'episode' : 'test']),
-    operationsPerKey: 150,
-  };
-  return {
-    ...(traitsOf(spec).hasRegisters && {
-      workloadOptions: {
-        ...spec.workloadOptions,
-        ...keys,
-        ...('readShare' in spec.workloadOptions && {
-          readShare: isStorage || awaitsProgress(test) ? 0.2 : 0.5,
-        }),
-        ...fixedOptions(subject, spec),
-      },
-    }),
-    clients: subject.clients ?? spec.nodes * clientsPerNode(subject),
-    rate: subject.rate ?? Math.min(maxRatePerSecond, Math.ceil(rate)),
-    aimsRequests: true,
-    opTimeoutMs,
-    ...(subject.opTimeoutMs === undefined && { longOpTimeoutMs: longRequestTimeout * t }),
-  };
 }
 
 /**
@@ -342,7 +278,7 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
   const isLoadFree = (seconds ?? subject.rate) === undefined;
   const preload = isLoadFree ? preloadOf(random, spec, plan, space.t) : undefined;
   const layout = { episode, fixedMs, hasOperations, isShort, fromMs: preload?.ms ?? 0 };
-  const { entries, endMs, survivors } =
+  const { entries, endMs } =
     episode === 'storage'
       ? storageFaults(random, space, layout, maxDurationMs)
       : faultsOverSlowLinks(random, space, layout);
@@ -351,7 +287,6 @@ export function withElections(spec: TestSpec, plan: Plan, seconds: number | unde
     schedule: inTimeOrder(entries),
     time: endMs / 1000,
     ...(preload && { preload }),
-    ...(survivors && { survivors }),
   };
   return {
     ...planned,

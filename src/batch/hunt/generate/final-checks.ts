@@ -41,7 +41,7 @@ const extendedUntilHeal = (spec: TestSpec): ScheduleEntry[] =>
 
 const applies = (check: FinalCheck, spec: TestSpec, kinds: readonly string[]): boolean =>
   check === 'survivors'
-    ? canCheckSurvivors(spec, kinds) && (spec.survivors !== undefined || endsInFaults(spec))
+    ? canCheckSurvivors(spec, kinds) && endsInFaults(spec)
     : obstacleTo(check, spec, kinds) === undefined;
 
 /** Whether `survivors` would run in this test. Only the sentinel shows that it has a key. */

@@ -96,7 +96,8 @@ export const change: Move = (random, anchor, space) => {
     ...afterwards(anchor, (i + 1) * requestGapMs),
     for: 1,
     fault,
-    target: pick(random, ['follower', 'follower', 'follower', 'leader']),
+    // An operator removes the nodes that the leader cannot reach.
+    ...(random.below(4) > 0 ? { target: 'follower', except: 'faulty' } : { target: 'leader' }),
   }));
   return [...(random.below(3) > 0 ? depose(random, anchor, space) : []), ...requests];
 };

@@ -10,7 +10,7 @@ import { electionTimeoutOf } from '../../../run/spec/election-timeout.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import { compose, inTimeOrder } from './compose.ts';
-import { clientsPerNode } from './election-test.ts';
+import { clientsPerNode } from './election-load.ts';
 import type { Plan } from './plan.ts';
 import { between } from './sampling.ts';
 import { endOf, relative } from './sequence.ts';

@@ -16,13 +16,16 @@ import { between, logUniform, stratified } from './sampling.ts';
  */
 const storageOperations = { min: 24, max: 160 };
 
+/** The range of every third such preload, and of all if the server's limits are at their lowest. */
+const shortStorage = { min: 4, max: 16 };
+
 /**
  * The operations that a lagging node misses, in turn. Four in five are writes, so they exceed the
  * round thresholds of 256 and 1 024 entries. They cost about two and eight other episodes.
  */
-const longBacklogs = [330, 330, 330, 330, 330, 330, 330, 1300];
+const longBacklogs = [...Array<number>(15).fill(340), 1350];
 
-/** The range of every second backlog, and of all if the server's limits are at their lowest. */
+/** The range of a backlog if the server's limits are at their lowest. */
 const shortBacklog = { min: 8, max: 32 };
 
 /** The time in ms that an operation may take beside its sync. */
@@ -37,14 +40,15 @@ export function preloadOf(
 ): TestSpec['preload'] {
   const isLowered = hasLowerLimits(subject, space);
   if (test.episode === 'catch-up') {
-    const operations =
-      isLowered || turn % 2 === 1
-        ? between(random, shortBacklog.min, shortBacklog.max)
-        : stratified(longBacklogs, turn / 2, 'backlogs');
+    const operations = isLowered
+      ? between(random, shortBacklog.min, shortBacklog.max)
+      : stratified(longBacklogs, turn, 'backlogs');
     const eachMs = operationMs + (sim?.disk.fsyncMs.mean ?? 0);
     // The lagging node may be the leader, so an election may come first.
     return { operations, ms: Math.ceil(2 * t + operations * eachMs) };
   }
-  if (test.episode !== 'storage' || isLowered || random.below(3) === 0) return undefined;
-  return { operations: logUniform(random, storageOperations.min, storageOperations.max), ms: t };
+  if (test.episode !== 'storage') return undefined;
+  // Its crashes may leave no time for any later write, and must have something to lose.
+  const { min, max } = isLowered || random.below(3) === 0 ? shortStorage : storageOperations;
+  return { operations: logUniform(random, min, max), ms: t };
 }

@@ -33,8 +33,6 @@ export interface Timing {
 export interface Faults {
   readonly entries: Schedule;
   readonly endMs: number;
-  /** The nodes on which the final check `survivors` should make the cluster depend. */
-  readonly survivors?: string[];
 }
 
 /** Draws faults that begin at `at`. */

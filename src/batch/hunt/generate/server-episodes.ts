@@ -24,6 +24,7 @@ import { scheduledTest } from './program.ts';
  * election test does, and about three times as many as the tests of other situations.
  */
 const search = [
+  'conflict',
   'protocol',
   'quorum',
   'operation',
@@ -37,6 +38,7 @@ const search = [
   'quorum',
   'protocol',
   'catch-up',
+  'conflict',
   'storage',
   'io',
 ] as const;
@@ -84,7 +86,10 @@ function episodeOf(plan: Plan, turn: number, settings: TestSettings, seed: numbe
   const { subject, required } = plan;
   const random = independentStream(seed, 'episode');
   const test = { ...plan.test, ...settings, finalChecks: { survivors: 1 } };
-  const episode = { ...plan, turn, test, has: () => false };
+  // Split messages test the framing in a server's network code.
+  const has: Plan['has'] = (name) =>
+    name === 'split-messages' && settings.episode === 'io' && required.includes(name);
+  const episode = { ...plan, turn, test, has };
   const paddedOneIn = settings.episode === 'storage' ? 2 : 3;
   const isPadded = random.below(paddedOneIn) === 0 && required.includes('large-values');
   const drawn = scheduledTest(episode, seed);
@@ -128,6 +133,13 @@ function operationEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   return episodeOf({ ...plan, name: 'operations' }, turn, settings, seed);
 }
 
+/** Some have the largest cluster, in which a deposed leader still replicates to a minority. */
+function conflictEpisode(plan: Plan, turn: number, seed: number): TestSpec {
+  const size = turn % 4 === 3 ? 'largest' : 'replicated';
+  const settings: TestSettings = { episode: 'conflict', size, limits: 'lowest' };
+  return episodeOf({ ...plan, name: 'elections' }, turn, settings, seed);
+}
+
 type Generate = (plan: Plan, turn: number, seed: number) => TestSpec;
 
 /** Such an episode has no membership changes, after which the cluster might not spare a node. */
@@ -140,6 +152,7 @@ const withFixedMembers =
 
 const generators = {
   protocol: protocolEpisode,
+  conflict: conflictEpisode,
   quorum: withFixedMembers('quorum'),
   'catch-up': withFixedMembers('catch-up'),
   operation: operationEpisode,

@@ -59,6 +59,7 @@ export interface Situation {
 export type EpisodeKind =
   | 'protocol'
   | 'empty-log'
+  | 'conflict'
   | 'quorum'
   | 'catch-up'
   | 'operation'

@@ -41,7 +41,7 @@ const clientFields = [
   'rate',
   'closedLoop',
   'bursts',
-  'aimsRequests',
+  'leaderBursts',
   'preload',
   'operationsPerConnection',
   'opTimeoutMs',
