@@ -144,7 +144,10 @@ export const withTestOptions = (command: Command): Command =>
     .addOption(minSuccessesOption())
     .addOption(outageThresholdOption())
     .addOption(seedOption('the workload, schedule and timeouts'))
-    .option('--world <world>', 'real (processes) or sim (deterministic simulation) (default: real)')
+    .option(
+      '--world <world>',
+      'real (processes) or sim (deterministic simulation) (default: real, or what the adapter declares)',
+    )
     .option(
       '--sim-options <json>',
       'simulated network and disk settings as a JSON object; see docs/options.md',
