@@ -19,6 +19,7 @@ import { tinyraftBugs } from './bugs/tinyraft-bugs.ts';
 import { tinyraftExtensionBugs } from './bugs/tinyraft-extensions.ts';
 import { tinyraftFeatureBugs } from './bugs/tinyraft-features.ts';
 import { tinyraftProtocolBugs } from './bugs/tinyraft-protocols.ts';
+import { tinyraftRecoveryBugs } from './bugs/tinyraft-recovery.ts';
 import { heldOutBugs } from './held-out/bugs.ts';
 import { heldOutServerBugs } from './held-out/servers.ts';
 
@@ -41,6 +42,7 @@ export const catalogue: readonly Bug[] = [
   ...tinyraftExtensionBugs,
   ...tinyraftFeatureBugs,
   ...tinyraftProtocolBugs,
+  ...tinyraftRecoveryBugs,
   ...heldOutServerBugs,
 ];
 
