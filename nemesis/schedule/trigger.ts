@@ -112,6 +112,7 @@ export interface Occurrence {
 export interface TriggeredFault {
   readonly fault: Readonly<Record<string, unknown>>;
   readonly target: string;
+  readonly except?: string | undefined;
 }
 
 /**

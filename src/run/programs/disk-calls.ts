@@ -1,5 +1,6 @@
 /** The disk calls of simulated programs, and the triggers that fire just before one. */
 
+import { namedNodes } from '#nemesis/schedule/targets';
 import { type TriggeredFault, triggerTarget, type WatchEvents } from '#nemesis/schedule/trigger';
 import {
   type CallGap,
@@ -23,6 +24,7 @@ interface Breakpoint {
   readonly matches: (node: string, gap: CallGap, novelty: Novelty) => boolean;
   readonly fire: (node: string, gap: CallGap) => void;
   readonly error: DiskError | undefined;
+  readonly strikes: (node: string) => boolean;
   /** The matching calls until it stops one. Those of a process ahead of the timeline count. */
   callsLeft: number;
 }
@@ -33,11 +35,16 @@ interface Breakpoint {
  */
 const postponedNs = 1000;
 
-/** The error that an entry is about to inject into the node of its trigger. */
-function errorOf({ fault, target }: TriggeredFault): DiskError | undefined {
+/** The error that an entry is about to inject. */
+function errorOf({ fault }: TriggeredFault): DiskError | undefined {
   const isError = fault['kind'] === 'disk' && fault['mode'] === 'error';
-  return isError && target === triggerTarget ? { code: 'EIO', ...fault } : undefined;
+  return isError ? { code: 'EIO', ...fault } : undefined;
 }
+
+/** Whether an entry that this node triggers is certain to strike it. A role is resolved later. */
+const strikes = ({ target, except }: TriggeredFault, node: string): boolean =>
+  target === triggerTarget ||
+  (except === undefined && (target === 'all' || namedNodes(target).includes(node)));
 
 export class DiskCalls {
   /** Called when the timeline reaches a call. */
@@ -75,6 +82,7 @@ export class DiskCalls {
       fire: (node, gap) =>
         listener({ node, text: gap.before, ...(gap.after && { after: gap.after }) }),
       error: entry && !delay ? errorOf(entry) : undefined,
+      strikes: (node) => entry !== undefined && strikes(entry, node),
       callsLeft: count,
     };
     this.#breakpoints.add(breakpoint);
@@ -124,6 +132,6 @@ export class DiskCalls {
         for (const mapping of mappings) mapping.discard();
       },
     });
-    return reached.find(({ error }) => error !== undefined)?.error;
+    return reached.find((one) => one.error !== undefined && one.strikes(machine.name))?.error;
   }
 }

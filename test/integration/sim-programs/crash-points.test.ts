@@ -150,6 +150,17 @@ describe('crash points', () => {
     assert.equal((await runSimulated(testOf('none', schedule))).verdict.kind, 'passed');
   });
 
+  it('the same fsync fails if the target names its node, or is all', async () => {
+    const on = { before: 'fsync snapshot-15.tmp', node: 'n1' };
+    for (const target of ['n1', 'all']) {
+      const schedule = [
+        at(on, { kind: 'disk', only: 'fsync', once: true }, { for: 100, target }),
+        at({ ...on, delay: 200 }, { kind: 'power-loss' }),
+      ];
+      assert.equal((await runSimulated(testOf('fsync', schedule))).verdict.kind, 'failed');
+    }
+  });
+
   it('a hunt finds the window, with a repro that names the point', async () => {
     await using out = await temporaryFolder();
     const limits = { runs: 100, workers: 1, shrinkBudgetMs: 0, out: out.path };
