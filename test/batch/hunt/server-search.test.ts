@@ -16,12 +16,13 @@ const subject = { system, workload: 'register' };
 const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
 
 const has = (name) => (spec) => spec.schedule.some(({ sequence }) => sequence === name);
-const [isStorage, isIo, isQuorum, isCatchUp, isConflict] = [
+const [isStorage, isIo, isQuorum, isCatchUp, isConflict, hasDiskErrors] = [
   'storage',
   'io-faults',
   'quorum-rounds',
   'catch-up',
   'conflict-rounds',
+  'disk-error-rounds',
 ].map(has);
 
 describe("a server's search", () => {
@@ -34,7 +35,7 @@ describe("a server's search", () => {
       const all = seeds.map((seed) => episodesOf(subject, seed));
       assert.deepEqual(
         all.map(({ length }) => length),
-        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 16 : 0)),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 17 : 0)),
       );
       const episodes = all.flat();
       assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
@@ -55,7 +56,7 @@ describe("a server's search", () => {
       const episodes = all.filter(
         (spec) =>
           spec.sentinel &&
-          ![isStorage, isIo, isQuorum, isCatchUp, isConflict].some((is) => is(spec)),
+          ![isStorage, isIo, isQuorum, isCatchUp, isConflict, hasDiskErrors].some((is) => is(spec)),
       );
       const share = (holds) => episodes.filter(holds).length / episodes.length;
       assert.ok(share(({ nodes }) => nodes === 3) > 0.5);
@@ -74,7 +75,7 @@ describe("a server's search", () => {
       ]) {
         const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
         const episodes = all.filter(isStorage);
-        assert.equal(16 * episodes.length, 3 * all.length);
+        assert.equal((fixed.nemesis ? 16 : 17) * episodes.length, 3 * all.length);
         for (const { schedule, time } of episodes) {
           const { at, fault, target } = schedule.at(-1);
           assert.deepEqual([at + 1, target], [Math.round(1000 * (fixed.time ?? time)), 'all']);
@@ -86,14 +87,20 @@ describe("a server's search", () => {
         assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === before)));
     });
 
-    it('of which some have I/O faults, with split messages and disk errors on a single node', () => {
+    it('of which some have stalls of I/O, and split messages', () => {
       const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isIo);
       assert.ok(episodes.length > 10);
-      for (const { schedule, sim } of episodes) {
-        assert.equal(sim.network.segmentBytes, 1);
-        const targets = schedule.filter(isDiskError).map(({ target }) => target);
-        assert.equal(new Set(targets).size, 1);
-        assert.ok(targets.length === 1 || /^n\d$/.test(targets[0]));
+      assert.ok(episodes.every(({ sim }) => sim.network.segmentBytes === 1));
+    });
+
+    it('with disk errors on a single node, which later faults await', () => {
+      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(hasDiskErrors);
+      assert.ok(episodes.length > 5);
+      for (const { schedule } of episodes) {
+        const faults = schedule.filter(({ sequence }) => sequence !== undefined);
+        const [node] = faults.filter(isDiskError).map(({ target }) => target);
+        for (const entry of faults)
+          assert.equal(isDiskError(entry) ? entry.target : entry.on.node, node);
       }
     });
 

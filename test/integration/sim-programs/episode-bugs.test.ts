@@ -52,7 +52,7 @@ const bugs = {
       for (const peer in peers) call(peer, '/append', message);
       return done([500]);
     }`,
-    ({ sequence, fault }) => sequence === 'io-faults' && fault.kind === 'disk',
+    ({ sequence, fault }) => sequence === 'disk-error-rounds' && fault.kind === 'disk',
   ],
   'segment-without-header': [
     /function save\(change\) \{/,

@@ -51,6 +51,8 @@ const profiles: Readonly<Record<EpisodeKind, Profile>> = {
   'catch-up': steadyWrites,
   operation: steadyWrites,
   storage: lastingWrites,
+  // Each error must meet a write.
+  'disk-error': { ...lastingWrites, rates: [4] },
   // The bursts decide how many entries conflict, and each entry of a deposed leader blocks a
   // client. A leader without requests has only entries of earlier terms.
   conflict: { ...lastingWrites, leaderBursts: [0, 1, 1, 3, 8, 8], clients: 2 },

@@ -20,6 +20,7 @@ import type { HuntSubject } from '../subject.ts';
 import { catchUpFaults } from './catch-up-episode.ts';
 import { compose, inTimeOrder } from './compose.ts';
 import { conflictFaults } from './conflict-episode.ts';
+import { diskErrorFaults } from './disk-error-episode.ts';
 import { loadOf } from './election-load.ts';
 import { seesElections } from './election-sequences.ts';
 import { crashKinds } from './faults.ts';
@@ -200,6 +201,7 @@ function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faul
 function drawnFaults(random: Random, space: FaultSpace, layout: Layout): Faults {
   const { episode, fixedMs } = layout;
   if (episode === 'io') return onlyReactions(random, space, layout);
+  if (episode === 'disk-error') return diskErrorFaults(random, space, fixedMs);
   if (episode === 'operation' && layout.hasOperations)
     return operationFaults(random, space, fixedMs);
   if (episode === 'conflict' && canIsolate(space))
@@ -210,7 +212,13 @@ function drawnFaults(random: Random, space: FaultSpace, layout: Layout): Faults 
 }
 
 /** These episodes give the cluster only a few election timeouts in which to make progress. */
-const needFastLinks: readonly Layout['episode'][] = ['conflict', 'quorum', 'catch-up', 'operation'];
+const needFastLinks: readonly Layout['episode'][] = [
+  'conflict',
+  'quorum',
+  'catch-up',
+  'operation',
+  'disk-error',
+];
 
 /** Draws the faults of a test, and makes its links slow from the end of its preload on. */
 function faultsOverSlowLinks(random: Random, given: FaultSpace, layout: Layout): Faults {

@@ -1,5 +1,5 @@
 /**
- * The faults of an episode that make a server's own I/O fail or time out. Partitions and crashes
+ * The faults of an episode that make a server's network I/O time out. Partitions and crashes
  * seldom reach that code: a peer that is cut off acknowledges no bytes, and one that is killed
  * resets its connections. Such an episode has few other faults, because a restart would free a node
  * whose I/O is stuck.
@@ -10,7 +10,7 @@
 import type { Schedule } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
-import { hold, noSpace, powerLoss } from './faults.ts';
+import { hold, powerLoss } from './faults.ts';
 import { between, upTo } from './sampling.ts';
 import { afterwards, type Draw } from './sequence.ts';
 import type { FaultSpace } from './space.ts';
@@ -38,31 +38,10 @@ const stalledConnection: Draw = (random, at, { t, holdsConnections }) => {
   return [{ at, for: between(random, 2 * t, 5 * t), fault, target: 'leader' }];
 };
 
-/**
- * A server may stop after a disk error until it restarts, so the errors strike either the leader
- * once, or one node three times.
- */
-function diskErrors(random: Random, { t, nodes }: FaultSpace, endMs: number): Schedule {
-  const targets = pick(random, [['leader'], Array<string>(3).fill(pick(random, nodes))]);
-  return targets.map((target) => ({
-    at: random.below(endMs),
-    for: between(random, t / 2, t),
-    fault: noSpace(random),
-    target,
-  }));
-}
+const stalls = [hungLeader, hangAndReboot, hangAndReboot, stalledConnection, stalledConnection];
 
-/** Draws disk errors and a few stalls, for a workload that ends at `endMs`. */
-export function ioFaults(random: Random, space: FaultSpace, endMs: number): Schedule {
-  const stalls = upTo(between(random, 2, 4)).flatMap(() =>
-    pick(random, [hungLeader, hangAndReboot, hangAndReboot, stalledConnection, stalledConnection])(
-      random,
-      random.below(endMs),
-      space,
-    ),
-  );
-  return [...stalls, ...diskErrors(random, space, endMs)].map((entry) => ({
-    ...entry,
-    sequence: 'io-faults',
-  }));
-}
+/** Draws a few stalls, for a workload that ends at `endMs`. */
+export const ioFaults = (random: Random, space: FaultSpace, endMs: number): Schedule =>
+  upTo(between(random, 2, 4))
+    .flatMap(() => pick(random, stalls)(random, random.below(endMs), space))
+    .map((entry) => ({ ...entry, sequence: 'io-faults' }));

@@ -33,6 +33,7 @@ const search = [
   'catch-up',
   'protocol',
   'io',
+  'disk-error',
   'protocol',
   'storage',
   'quorum',
@@ -157,6 +158,7 @@ const generators = {
   'catch-up': withFixedMembers('catch-up'),
   operation: operationEpisode,
   storage: storageEpisode,
+  'disk-error': withFixedMembers('disk-error'),
   io: withFixedMembers('io'),
 } satisfies Record<string, Generate>;
 
@@ -173,6 +175,7 @@ export function episodesOf(subject: ProbedSubject, seed: number): TestSpec[] {
   const canCrash = crashKinds.some(({ kind }) => plan.kinds.includes(kind));
   return search.flatMap((kind, i) => {
     if (kind === 'storage' && !canCrash) return [];
+    if (kind === 'disk-error' && !plan.kinds.includes('disk')) return [];
     if (kind === 'operation' && !plan.required.includes('operations')) return [];
     const number = countOf(kind, search.slice(0, i));
     const turn = plan.turn * countOf(kind, search) + number;

@@ -64,6 +64,7 @@ export type EpisodeKind =
   | 'catch-up'
   | 'operation'
   | 'storage'
+  | 'disk-error'
   | 'io';
 
 /** The parts of a test that are fixed to reach one situation. Whatever it omits is random. */
