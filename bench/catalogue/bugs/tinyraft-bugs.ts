@@ -133,7 +133,7 @@ export const sizedBatches: readonly Edit[] = [
 ];
 
 /** A truncation is a durable step of its own: a line with the number of entries that remain. */
-const separateTruncation: readonly Edit[] = [
+export const separateTruncation: readonly Edit[] = [
   [
     '/// The file only grows:',
     `pub fn truncate(&mut self, length: usize) -> io::Result<()> {

@@ -466,7 +466,7 @@ const lease: readonly Edit[] = [
     }`),
 ];
 
-const polledReads = [...rewrittenLog, ...preVote, ...readIndex];
+export const polledReads = [...rewrittenLog, ...preVote, ...readIndex];
 const leasedReads = [...rewrittenLog, ...readIndex, ...lease];
 
 export const tinyraftFeatureBugs = bugsInTinyraft('servers', [
