@@ -25,7 +25,7 @@ describe("the search of a server's seed", () => {
     const system = await loadSystemFile(adapter);
     // Seed 28 has an episode that fails, and a test that passes.
     const limits = { seed: 28, runs: 1, workers: 1, shrinkBudgetMs: 0 };
-    const { failures, explored } = await hunt({ system, ...limits, out });
+    const { failures, explored } = await hunt({ system, workload: 'register', ...limits, out });
     const { spec, origin, failure } = JSON.parse(readFileSync(failures[0].repro, 'utf8'));
     assert.equal(failure.signature, 'checker linearizable: stale-read');
     assert.equal(origin.seed, 28);

@@ -1,7 +1,7 @@
 /**
  * The faults of a disk error episode. Some of one node's writes or syncs fail. If it later writes
- * again, a bare quorum commits with it, all nodes lose power, and the next quorum depends on what it
- * recovers. Otherwise no fault follows, because a restart would free a node that is stuck.
+ * again, a bare quorum commits with it, all nodes lose power, and the next quorum depends on what
+ * it recovers. Otherwise no fault follows, because a restart would free a node that is stuck.
  *
  * `t` is the election timeout in ms.
  */

@@ -201,7 +201,8 @@ function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faul
 function drawnFaults(random: Random, space: FaultSpace, layout: Layout): Faults {
   const { episode, fixedMs } = layout;
   if (episode === 'io') return onlyReactions(random, space, layout);
-  if (episode === 'disk-error') return diskErrorFaults(random, space, fixedMs);
+  if (episode === 'disk-error' && hasReplicas(space))
+    return diskErrorFaults(random, space, fixedMs);
   if (episode === 'operation' && layout.hasOperations)
     return operationFaults(random, space, fixedMs);
   if (episode === 'conflict' && canIsolate(space))
