@@ -35,7 +35,7 @@ describe("a server's search", () => {
       const all = seeds.map((seed) => episodesOf(subject, seed));
       assert.deepEqual(
         all.map(({ length }) => length),
-        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 17 : 0)),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 18 : 0)),
       );
       const episodes = all.flat();
       assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
@@ -75,7 +75,7 @@ describe("a server's search", () => {
       ]) {
         const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
         const episodes = all.filter(isStorage);
-        assert.equal((fixed.nemesis ? 16 : 17) * episodes.length, 3 * all.length);
+        assert.equal((fixed.nemesis ? 16 : 18) * episodes.length, 3 * all.length);
         for (const { schedule, time } of episodes) {
           const { at, fault, target } = schedule.at(-1);
           assert.deepEqual([at + 1, target], [Math.round(1000 * (fixed.time ?? time)), 'all']);

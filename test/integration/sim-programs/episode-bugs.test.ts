@@ -26,9 +26,10 @@ const bugs = {
     `{ flush: !(has('unsynced-replacement') && change.after < last() - 2) });\n  redo`,
     ({ sequence, fault }) => sequence === 'conflict-rounds' && fault.kind === 'power-loss',
   ],
-  'commits-own-entries': [
-    'Math.min(m.commit, prev + m.entries.length)',
-    "has('commits-own-entries') && m.entries.length > 0 ? Math.min(m.commit, last()) : $&",
+  'snapshot=200 cannot-lead-from-snapshot': [
+    'if (m.snap.index > commit) {',
+    `$&\nif (has('cannot-lead-from-snapshot'))
+      setInterval(() => { if (role === 'leader') throw new Error('no previous entry'); }, 20);`,
     ({ sequence, until }) => sequence === 'catch-up' && until?.event === 'becomeLeader',
   ],
   'rewrites-in-catch-up': [

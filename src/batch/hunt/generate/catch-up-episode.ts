@@ -51,12 +51,12 @@ function interruptions(random: Random, at: number, node: string, space: FaultSpa
 /**
  * Draws the bare quorum that needs the node, and the rotation. A leader that then loses its quorum
  * may step down, and so free a node that is stuck. If nodes show what they apply, some of these
- * faults therefore await a write of the node, and otherwise leave it to the final phase.
+ * faults therefore wait until it applies an entry, and otherwise leave it to the final phase.
  */
 function relianceOn(random: Random, node: string, at: number, space: FaultSpace): Schedule {
   const { t } = space;
-  const awaitsWrite = triggerOf(space, 'apply') !== undefined && random.below(3) === 0;
-  const start: Anchor = { at, ...(awaitsWrite && { on: { disk: 'write', node } }), target: 'all' };
+  const applied = random.below(3) === 0 && triggerOf(space, 'apply');
+  const start: Anchor = { at, ...(applied && { on: { ...applied, node } }), target: 'all' };
   const [neededMs, bystanders] = [timeouts.needed * t, { withLeader: false, except: node }];
   const later = afterwards(start, neededMs);
   return [

@@ -64,8 +64,8 @@ function timedRounds(start: Start, ms: number, { t }: FaultSpace): Round[] {
 }
 
 /** All nodes restart as a round begins. A deposed leader that is spared keeps its clients. */
-function restartAll(random: Random, { at, on }: Round, space: FaultSpace): Schedule {
-  const spared = on?.event && random.below(2) === 0 && { except: triggerTarget };
+function restartAll(random: Random, { at, on, target }: Round, space: FaultSpace): Schedule {
+  const spared = target === triggerTarget && random.below(2) === 0 && { except: triggerTarget };
   return restart(random, { at, ...(on && { on }), target: 'all', ...spared }, space);
 }
 

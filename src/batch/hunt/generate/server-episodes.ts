@@ -42,6 +42,7 @@ const search = [
   'conflict',
   'storage',
   'io',
+  'disk-error',
 ] as const;
 
 const countOf = (kind: string, kinds: readonly string[]): number =>
