@@ -287,8 +287,8 @@ describe("a server's search", () => {
     });
   }
 
-  /** Searches six episodes that have a lead at `leadMs`. `harms` selects failing continuations. */
-  async function searchWithLeads(leadMs: number, harms = (_: number) => false) {
+  /** Searches six episodes with a lead at `leadMs`. The episode `harmful` fails if continued. */
+  async function searchWithLeads(leadMs: number, harmful?: number) {
     const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).slice(0, 6);
     const continued = [];
     const found = await searchEpisodes(episodes, {
@@ -299,7 +299,7 @@ describe("a server's search", () => {
         const isContinuation = schedule !== episodes[index].schedule;
         if (isContinuation) continued.push(index);
         return Object({
-          verdict: isContinuation && harms(index) ? verdicts.fails : verdicts.lead,
+          verdict: isContinuation && index === harmful ? verdicts.fails : verdicts.lead,
           history: [],
           invariants: { leads: [{ events: [{ node: 'n1', timeNs: leadMs * 1e6 }] }] },
           counters: { delivered: 10, events: 5000, messages: 1 },
@@ -310,7 +310,7 @@ describe("a server's search", () => {
   }
 
   it('continues a lead at once, and suspects the continuation that fails', async () => {
-    const { suspects, episodes, explored } = await searchWithLeads(1000, (index) => index === 1);
+    const { suspects, episodes, explored } = await searchWithLeads(1000, 1);
     assert.deepEqual([explored.episodes, suspects[0].seed], [2, episodes[1].seed]);
     assert.notDeepEqual(suspects[0].schedule, episodes[1].schedule);
   });
