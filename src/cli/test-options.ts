@@ -146,7 +146,7 @@ export const withTestOptions = (command: Command): Command =>
     .addOption(seedOption('the workload, schedule and timeouts'))
     .option(
       '--world <world>',
-      'real (processes) or sim (deterministic simulation) (default: real, or what the adapter declares)',
+      'real (processes) or sim (deterministic simulation); overrides the `world` of an adapter (default: real)',
     )
     .option(
       '--sim-options <json>',
