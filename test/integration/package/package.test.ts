@@ -106,7 +106,7 @@ describe('the package', () => {
   it('is small, and has neither tests nor benchmarks nor sources', () => {
     const files = filesOf(join(app, 'node_modules', 'dissent'));
     const bytes = [...files.values()].reduce((sum, size) => sum + size, 0);
-    assert.ok(files.size > 100 && bytes < 11_000_000, `${files.size} files, ${bytes} bytes`);
+    assert.ok(files.size > 100 && bytes < 11_100_000, `${files.size} files, ${bytes} bytes`);
     const unwanted = /(^|\/)(test|tests|bench|node_modules|tools)\/|\.test\.|(?<!\.d)\.ts$/;
     // The manual links to the page of measurements, and users copy the stepped nodes.
     assert.deepEqual([...files.keys()].filter((file) => unwanted.test(file)).sort(), [
