@@ -113,8 +113,8 @@ describe('situations', () => {
 
     for (const bug of ['late-sync', 'unlinks-first', 'unsynced-rename'])
       it(`a search's storage episodes find ${bug}`, async () => {
-        const episodes = upTo(30)
-          .flatMap((round) => episodesOf(subject, seedOf(subject, 'elections', round)))
+        const episodes = upTo(50)
+          .flatMap((round) => episodesOf(subject, seedOf(subject, 'elections', 30 + round)))
           .filter(({ schedule }) => schedule.some(({ sequence }) => sequence === 'storage'));
         for (const episode of episodes) {
           if (!(await resultOf(subject, '', episode, { bug })).startsWith('failed')) continue;
