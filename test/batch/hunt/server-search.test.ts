@@ -104,6 +104,20 @@ describe("a server's search", () => {
       }
     });
 
+    it('that await what a node applies, if it shows that, since a stuck one may write', () => {
+      const logging = { ...subject, system: `${system}-with-events` };
+      const events = { apply: 'applied (?<index>\\d+) (?<value>.+)' };
+      addSystem({ ...adapter, events, name: logging.system }, `${logging.system}.ts`);
+      const episodes = seeds.flatMap((seed) => episodesOf(logging, seed));
+      for (const isKind of [hasDiskErrors, isCatchUp]) {
+        const awaited = episodes
+          .filter(isKind)
+          .flatMap(({ schedule }) => schedule.filter(({ target }) => target === 'minority'))
+          .flatMap(({ on }) => (on ? [on.event] : []));
+        assert.deepEqual(new Set(awaited), new Set(['apply']));
+      }
+    });
+
     it('with a long preload, unless limits can be lowered or the load is fixed', () => {
       const limited = { ...subject, system: `${system}-with-limits` };
       const hunt = { options: { snapshotEvery: [4, 1000] } };
