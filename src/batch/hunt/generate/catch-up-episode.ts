@@ -16,7 +16,7 @@ import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { rotation } from './conflict-episode.ts';
 import { statusMs } from './election-sequences.ts';
-import { crash, isolate, noClients, refuse } from './faults.ts';
+import { bareQuorumWith, crash, isolate, noClients, refuse } from './faults.ts';
 import { depose, reset, restart, sweep } from './moves.ts';
 import { between, upTo } from './sampling.ts';
 import { type Anchor, afterwards, type Faults, type Timing } from './sequence.ts';
@@ -57,10 +57,10 @@ function relianceOn(random: Random, node: string, at: number, space: FaultSpace)
   const { t } = space;
   const applied = random.below(3) === 0 && triggerOf(space, 'apply');
   const start: Anchor = { at, ...(applied && { on: { ...applied, node } }), target: 'all' };
-  const [neededMs, bystanders] = [timeouts.needed * t, { withLeader: false, except: node }];
+  const neededMs = timeouts.needed * t;
   const later = afterwards(start, neededMs);
   return [
-    { ...start, for: neededMs, fault: refuse, target: 'minority', ...bystanders },
+    { ...start, ...bareQuorumWith(node), for: neededMs },
     ...(random.below(2) === 0 ? restart(random, afterwards(later, statusMs + 1), space) : []),
     ...rotation(random, later, timeouts.rotation * t, space),
   ];

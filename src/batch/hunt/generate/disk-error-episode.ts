@@ -9,7 +9,7 @@
 import type { Schedule } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
 import { statusMs } from './election-sequences.ts';
-import { blackout, failedSync, noSpace, refuse } from './faults.ts';
+import { bareQuorumWith, blackout, failedSync, noSpace, refuse } from './faults.ts';
 import { between } from './sampling.ts';
 import { type Anchor, afterwards, type Faults } from './sequence.ts';
 import { type FaultSpace, triggerOf } from './space.ts';
@@ -45,8 +45,12 @@ function errors(random: Random, node: string, { t }: FaultSpace): Schedule {
   );
 }
 
-/** Draws the faults of a disk error episode. `fixedMs` is its duration, if the user has set it. */
-export function diskErrorFaults(random: Random, space: FaultSpace, fixedMs?: number): Faults {
+function atLeader(random: Random, { t }: FaultSpace): Faults {
+  const error = { at: between(random, 0, t), for: t, fault: noSpace(random), target: 'leader' };
+  return { entries: [error], endMs: Math.ceil(timeouts.errors * t) };
+}
+
+function atOneNode(random: Random, space: FaultSpace): Faults {
   const { t, nodes } = space;
   const node = pick(random, nodes);
   const [at, successorMs] = [Math.ceil(timeouts.errors * t), timeouts.successor * t];
@@ -55,16 +59,19 @@ export function diskErrorFaults(random: Random, space: FaultSpace, fixedMs?: num
   const progress = triggerOf(space, 'apply') ?? { disk: 'write' };
   const start: Anchor = { at, on: { ...progress, node }, target: 'all' };
   const later = afterwards(start, neededMs);
-  const away = { fault: refuse, except: node };
-  const ofLeader = { at: between(random, 0, t), for: t, fault: noSpace(random), target: 'leader' };
-  const ofNode = [
+  const entries = [
     ...errors(random, node, space),
-    { ...start, ...away, for: neededMs + statusMs, target: 'minority', withLeader: false },
-    { ...later, ...away, for: successorMs, target: 'leader' },
+    { ...start, ...bareQuorumWith(node), for: neededMs + statusMs },
+    { ...later, for: successorMs, fault: refuse, target: 'leader', except: node },
     { ...afterwards(later, statusMs), for: 1, fault: blackout },
   ];
-  const [entries, endMs] =
-    random.below(leaderOneIn) === 0 ? [[ofLeader], at] : [ofNode, at + neededMs + successorMs];
+  return { entries, endMs: at + neededMs + successorMs };
+}
+
+/** Draws the faults of a disk error episode. `fixedMs` is its duration, if the user has set it. */
+export function diskErrorFaults(random: Random, space: FaultSpace, fixedMs?: number): Faults {
+  const draw = random.below(leaderOneIn) === 0 ? atLeader : atOneNode;
+  const { entries, endMs } = draw(random, space);
   return {
     entries: entries.map((entry) => ({ ...entry, sequence: 'disk-error-rounds' })),
     endMs: fixedMs ?? endMs,

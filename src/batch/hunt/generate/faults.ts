@@ -72,3 +72,7 @@ export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
 /** Whether the fault removes or demotes a voter. */
 export const isDeparture = (fault: FaultSpec): boolean =>
   fault.kind === 'membership' && ['remove', 'demote'].includes(String(fault['change']));
+
+/** The part of an entry that cuts off a minority, so that the leader needs this node to commit. */
+export const bareQuorumWith = (node: string) =>
+  ({ fault: refuse, target: 'minority', withLeader: false, except: node }) as const;
