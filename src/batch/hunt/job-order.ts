@@ -11,6 +11,7 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { type Shard, seedsOf } from '../run-batch.ts';
 import { huntPlanOf, planOf } from './generate/plan.ts';
 import { upTo } from './generate/sampling.ts';
+import { hasEpisodes } from './generate/server-episodes.ts';
 import { isElectionLayout } from './situations/situation.ts';
 import { strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
@@ -31,7 +32,8 @@ const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
 /**
  * Returns the seeds that run first: the earliest seed of each situation, so that a hunt from any
  * seed soon tries every situation. They alternate with election and operation tests, which find
- * most protocol bugs.
+ * most protocol bugs. One of those costs several times as much if it has a search, and then follows
+ * only every second situation.
  */
 export function openingSeeds(
   subject: HuntSubject,
@@ -46,16 +48,20 @@ export function openingSeeds(
   );
   const isInShard = (offset: number): boolean => offset % shard.of === shard.index - 1;
   const strategy = strategyOf(subject.system, world);
+  const isSearched = world === 'sim' && hasEpisodes(subject);
   const elections = names
     .keys()
     .filter((offset) => isInShard(offset) && isElectionLayout(names[offset]))
-    .filter((offset) => !hasRandomFaults(strategy.generate(subject, seed + offset)));
+    // No seed with a search is skipped, because consecutive searches have every kind of episode.
+    .filter((offset) => isSearched || !hasRandomFaults(strategy.generate(subject, seed + offset)));
   const firstOfEachSituation = [...new Set(round)]
     .filter((name) => names.includes(name) && !isElectionLayout(name))
     .map((name) => names.indexOf(name))
     .filter(isInShard);
   return firstOfEachSituation
-    .flatMap((offset) => [offset, elections.next().value ?? []].flat())
+    .flatMap((offset, i) =>
+      isSearched && i % 2 === 1 ? offset : [offset, elections.next().value ?? []].flat(),
+    )
     .map((offset) => seed + offset);
 }
 

@@ -42,7 +42,7 @@ interface Searched {
 type Ran = Run<SimulatedOutcome>;
 
 /** A correct design may show a lead in most episodes, so a search pursues at most this many. */
-const maxPursuits = 3;
+const maxPursuits = 2;
 
 const withMinimalFinalPhase = (spec: TestSpec): TestSpec => ({
   ...spec,

@@ -13,7 +13,7 @@ import { addSystem } from '#src/systems/index';
 const system = 'searched-server';
 const adapter = { name: system, command: () => ['kv'], connect: () => ({}), leads: () => true };
 const subject = { system, workload: 'register' };
-const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
+const seeds = Array.from({ length: 80 }, (_, i) => i + 1);
 
 const has = (name) => (spec) => spec.schedule.some(({ sequence }) => sequence === name);
 const [isStorage, isIo, isQuorum, isCatchUp, isConflict, hasDiskErrors] = [
@@ -35,7 +35,7 @@ describe("a server's search", () => {
       const all = seeds.map((seed) => episodesOf(subject, seed));
       assert.deepEqual(
         all.map(({ length }) => length),
-        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 18 : 0)),
+        seeds.map((seed) => (planOf(subject, 'sim', seed).name === 'elections' ? 5 : 0)),
       );
       const episodes = all.flat();
       assert.equal(new Set(episodes.map(({ seed }) => seed)).size, episodes.length);
@@ -66,16 +66,25 @@ describe("a server's search", () => {
       assert.ok(reactive > 0.35 && reactive < 0.65, String(reactive));
     });
 
-    it('of which three in each search interrupt writes, and end with a crash of all nodes', () => {
-      for (const fixed of [
-        {},
-        { time: 1 },
-        { time: 30, nodes: 1 },
-        { nemesis: ['partition', 'kill'] },
-      ]) {
+    it('of every kind in the searches of any four consecutive election tests', () => {
+      const kinds = [isStorage, isIo, isQuorum, isCatchUp, isConflict, hasDiskErrors];
+      for (const from of [0, 1000, 2 ** 40]) {
+        const searches = seeds
+          .map((seed) => episodesOf(subject, from + seed))
+          .filter(({ length }) => length);
+        for (let i = 4; i <= searches.length; i += 1) {
+          const episodes = searches.slice(i - 4, i).flat();
+          assert.ok(kinds.every((is) => episodes.some(is)));
+          assert.ok(episodes.some(({ sentinel }) => !sentinel));
+        }
+      }
+    });
+
+    it('of which some interrupt writes, and end with a crash of all nodes', () => {
+      for (const fixed of [{}, { time: 1 }, { time: 30 }, { nemesis: ['partition', 'kill'] }]) {
         const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
         const episodes = all.filter(isStorage);
-        assert.equal((fixed.nemesis ? 16 : 18) * episodes.length, 3 * all.length);
+        assert.ok(episodes.length > 10);
         for (const { schedule, time } of episodes) {
           const { at, fault, target } = schedule.at(-1);
           assert.deepEqual([at + 1, target], [Math.round(1000 * (fixed.time ?? time)), 'all']);
@@ -176,25 +185,21 @@ describe("a server's search", () => {
       assert.ok(sizes.some((size) => size > 8192) && sizes.every((size) => size <= 20_000));
     });
 
-    it('of which one in each search has no request before its first fault', () => {
-      const searches = seeds
-        .map((seed) => episodesOf(subject, seed))
-        .filter(({ length }) => length);
-      for (const episodes of searches) {
-        const [empty, ...others] = episodes.filter(({ sentinel }) => !sentinel);
-        assert.deepEqual([empty.sim.skipsLeftoverCheck, others], [true, []]);
+    it('of which some have no request before their first fault', () => {
+      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed));
+      for (const empty of episodes.filter(({ sentinel }) => !sentinel)) {
+        assert.equal(empty.sim.skipsLeftoverCheck, true);
         assert.ok(empty.schedule.some(({ at, target }) => at === 0 && target === 'leader'));
       }
     });
 
-    it('with membership changes at a deposed leader, in the search of any election test', () => {
+    it('with membership changes at a deposed leader, also in the searches of election tests', () => {
       const changing = { ...subject, system: `${system}-with-members` };
       const operations = { members: () => [], add: () => undefined, remove: () => undefined };
       addSystem({ ...adapter, ...operations, name: changing.system }, `${changing.system}.ts`);
       const searches = seeds
         .filter((seed) => planOf(changing, 'sim', seed).name === 'elections')
         .map((seed) => episodesOf(changing, seed));
-      assert.ok(searches.every((all) => all.some(has('operation-rounds'))));
       const changesOfDeposed = searches.flat().flatMap(({ schedule, focus }) => {
         const moves = schedule.filter(({ sequence }) => sequence === 'operation-rounds');
         const changes = moves.filter(({ fault }) => fault.kind === 'membership');
@@ -330,8 +335,8 @@ describe("a server's search", () => {
   });
 
   for (const [when, leadMs, expected] of [
-    ['during the faults', 1000, [0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2]],
-    ['in the final phase', 99_000, [0, 1, 2]],
+    ['during the faults', 1000, [0, 0, 0, 0, 1, 1, 1, 1]],
+    ['in the final phase', 99_000, [0, 1]],
   ] as const)
     it(`limits the continuations of harmless leads ${when}`, async () => {
       const { continued, continuations, suspects, episodes } = await searchWithLeads(leadMs);

@@ -6,6 +6,7 @@ import { withHeldMessages } from '#src/batch/hunt/generate/added-faults';
 import { omittedKinds } from '#src/batch/hunt/generate/declared';
 import { electionSpace } from '#src/batch/hunt/generate/election-test';
 import { huntPlanOf, planOf } from '#src/batch/hunt/generate/plan';
+import { episodesOf } from '#src/batch/hunt/generate/server-episodes';
 import { openingSeeds, seedsInOrder } from '#src/batch/hunt/job-order';
 import { eachCounted, factsOf, searchSpace } from '#src/batch/hunt/search-coverage';
 import { requiredClaims } from '#src/batch/hunt/situations/claims';
@@ -46,30 +47,51 @@ describe('the situations of a hunt', () => {
     }
   });
 
-  it('alternate with election tests from any seed, and shards still run each seed once', () => {
-    const required = [...new Set(huntPlanOf(full, 'sim').round)];
-    const orderOf = (seed, runs, index = 1, of = 1) => {
-      const range = { seed, runs, shard: { index, of } };
-      return [...seedsInOrder(openingSeeds(full, 'sim', range), range)];
-    };
-    for (const from of [0, 1, 24, 1000, 2 ** 40]) {
-      const names = orderOf(from, 200).map((seed) => planOf(full, 'sim', seed).name);
-      const others = required.filter((name) => !isElectionLayout(name));
+  const firstSeeds = [0, 1, 24, 1000, 2 ** 40];
+
+  function orderOf(subject, seed, runs, index = 1, of = 1) {
+    const range = { seed, runs, shard: { index, of } };
+    return [...seedsInOrder(openingSeeds(subject, 'sim', range), range)];
+  }
+
+  const othersOf = (subject) =>
+    [...new Set(huntPlanOf(subject, 'sim').round)].filter((name) => !isElectionLayout(name));
+
+  it('alternate with election tests from any seed, if the hunt has no episodes', () => {
+    const costly = { ...full, hasCostlyStart: true };
+    const others = othersOf(costly);
+    for (const from of firstSeeds) {
+      const opening = orderOf(costly, from, 200).slice(0, 2 * others.length);
+      const names = opening.map((seed) => planOf(costly, 'sim', seed).name);
       assert.deepEqual(
-        names.slice(0, 2 * others.length).map((name) => isElectionLayout(name) || name),
+        names.map((name) => isElectionLayout(name) || name),
         others.flatMap((name) => [name, true]),
       );
-      const opening = orderOf(from, 200).slice(0, 2 * others.length);
-      const entries = opening.flatMap((seed) => drawTest(full, seed).schedule);
+      const entries = opening.flatMap((seed) => drawTest(costly, seed).schedule);
       assert.ok(entries.every(({ sequence }) => sequence !== 'random-faults'));
+    }
+  });
+
+  it('each get a test before the hunt has run three episodes for each', () => {
+    const others = othersOf(full);
+    for (const from of firstSeeds) {
+      const order = orderOf(full, from, 200);
+      const names = order.map((seed) => planOf(full, 'sim', seed).name);
+      const opening = order.slice(0, Math.max(...others.map((name) => names.indexOf(name))));
+      const { length } = opening.flatMap((seed) => episodesOf(full, seed));
+      assert.ok(length > 2 * others.length && length < 3 * others.length, String(length));
+    }
+  });
+
+  it('leave each seed to exactly one shard', () => {
+    for (const from of firstSeeds)
       for (const runs of [1, 10, 200]) {
-        const all = [1, 2, 3].flatMap((index) => orderOf(from, runs, index, 3));
+        const all = [1, 2, 3].flatMap((index) => orderOf(full, from, runs, index, 3));
         assert.deepEqual(
           all.sort((a, b) => a - b),
           seeds(runs, from),
         );
       }
-    }
   });
 
   it('give a third of the election and operation tests a declared `add` or `append`', () => {

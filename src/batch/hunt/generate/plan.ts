@@ -113,15 +113,29 @@ export interface Plan extends HuntPlan, Pick<Situation, 'faults' | 'sequence'> {
   readonly has: (other: SituationName) => boolean;
 }
 
+/** Returns the order of the situations in the round of this turn. */
+const orderAt = ({ round, laterRound }: HuntPlan, turn: number): readonly SituationName[] =>
+  turn < round.length ? round : laterRound;
+
+/** Counts the turns before this one whose situations meet a condition. */
+export function countBefore(
+  hunt: HuntPlan,
+  turn: number,
+  holds: (name: SituationName) => boolean,
+): number {
+  const order = orderAt(hunt, turn);
+  const count = (end?: number): number => order.slice(0, end).filter(holds).length;
+  return Math.floor(turn / order.length) * count() + count(turn % order.length);
+}
+
 /** Returns the plan of a seed. Seeds take the situations of a round in turn. */
 export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
   const hunt = huntPlanOf(subject, world);
-  const { round, laterRound, required, isExplored } = hunt;
+  const { round, required, isExplored } = hunt;
   // The explorer's adversary chooses an episode's faults, so it has no situation of its own.
   if (isExplored) return { ...hunt, name: 'elections', test: {}, turn: seed, has: () => false };
   const turn = (seed || round.length) - 1;
-  const order = turn < round.length ? round : laterRound;
-  const name = order[turn % round.length] as SituationName;
+  const name = orderAt(hunt, turn)[turn % round.length] as SituationName;
   const has = (other: SituationName): boolean => {
     const [oneIn, among] = situations[other].oneIn ?? [];
     const isAmong = (one: SituationName): boolean => {
@@ -132,8 +146,7 @@ export function planOf(subject: HuntSubject, world: World, seed: number): Plan {
     };
     if (!oneIn || !required.includes(other) || !isAmong(name)) return false;
     // `before` numbers this test among all tests to which `other` may be added.
-    const count = (end?: number) => order.slice(0, end).filter(isAmong).length;
-    const before = Math.floor(turn / round.length) * count() + count(turn % round.length);
+    const before = countBefore(hunt, turn, isAmong);
     // Even a hunt of one test checks failover.
     if (other === 'failover' && before < oneIn) return before === 0;
     return stratified(upTo(oneIn), before, other) === 0;

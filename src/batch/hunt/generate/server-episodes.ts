@@ -15,15 +15,18 @@ import type { ProbedSubject } from '../subject.ts';
 import { crashKinds } from './faults.ts';
 import { withFinalChecks } from './final-checks.ts';
 import { withPaddedValues } from './magnitudes.ts';
-import { huntPlanOf, type Plan, planOf } from './plan.ts';
+import { countBefore, huntPlanOf, type Plan, planOf } from './plan.ts';
 import { scheduledTest } from './program.ts';
+import { upTo } from './sampling.ts';
 
 /**
- * The episodes of a search. Each kind comes early, so that even a short hunt has it. An episode
- * costs about a quarter of a test. Per simulated event, it finds as many protocol bugs as an
- * election test does, and about three times as many as the tests of other situations.
+ * An episode costs about half a test, so this many take about half of a hunt's time. Episodes and
+ * tests find about as many bugs per CPU second, but each finds some that the other seldom does.
  */
-const search = [
+const episodesPerSearch = 5;
+
+/** The kinds of episode, in turn. They alternate, so that even a short hunt has most of them. */
+const cycle = [
   'conflict',
   'protocol',
   'quorum',
@@ -45,6 +48,8 @@ const search = [
   'disk-error',
 ] as const;
 
+type Kind = (typeof cycle)[number];
+
 const countOf = (kind: string, kinds: readonly string[]): number =>
   kinds.filter((one) => one === kind).length;
 
@@ -62,16 +67,13 @@ const sizes = [
   'replicated',
 ] as const;
 
-/**
- * The layouts, in turn. A search has both, whichever its own test has, because a short hunt may not
- * reach an operation test.
- */
+/** The layouts of protocol episodes, in turn, whichever the seed's own test has. */
 const layouts = ['elections', 'operations', 'elections', 'elections', 'elections'] as const;
 
 /** An episode has too few updates to reach most limits, so only one in this many varies them. */
 const variedLimitsOneIn = 3;
 
-/** Which protocol episode of a search starts with empty logs. Its layout is `elections`. */
+/** Which protocol episode of the cycle starts with empty logs. Its layout is `elections`. */
 const emptyLogNumber = 2;
 
 /**
@@ -105,7 +107,7 @@ function protocolEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   const layout = layouts[turn % layouts.length] ?? plan.name;
   const name = plan.required.includes(layout) ? layout : plan.name;
   const settings: TestSettings = {
-    episode: turn % countOf('protocol', search) === emptyLogNumber ? 'empty-log' : 'protocol',
+    episode: turn % countOf('protocol', cycle) === emptyLogNumber ? 'empty-log' : 'protocol',
     size: size === 'even' && !isEven ? 'replicated' : size,
     ...(turn % variedLimitsOneIn > 0 && { limits: 'lowest' }),
   };
@@ -161,25 +163,36 @@ const generators = {
   storage: storageEpisode,
   'disk-error': withFixedMembers('disk-error'),
   io: withFixedMembers('io'),
-} satisfies Record<string, Generate>;
+} satisfies Record<Kind, Generate>;
 
 /**
- * Returns the episodes of a seed. Only a user's server has any, because the known bugs of shipped
- * ones are in their storage, and only if its cluster and its clients start cheaply.
+ * Whether a simulated hunt has episodes. Only a user's server does, because the known bugs of
+ * shipped ones are in their storage, and only if its cluster and its clients start cheaply.
  */
-export function episodesOf(subject: ProbedSubject, seed: number): TestSpec[] {
+export function hasEpisodes(subject: ProbedSubject): boolean {
   const { system, hasCostlyStart, hasCostlyClients } = subject;
-  if (!hasOwnIo(system) || hasCostlyStart || hasCostlyClients) return [];
-  if (!hasOwnAdapter(huntPlanOf(subject, 'sim'))) return [];
+  if (!hasOwnIo(system) || hasCostlyStart || hasCostlyClients) return false;
+  return hasOwnAdapter(huntPlanOf(subject, 'sim'));
+}
+
+function isPossible(kind: Kind, { kinds, required }: Plan): boolean {
+  if (kind === 'storage') return crashKinds.some((crash) => kinds.includes(crash.kind));
+  if (kind === 'disk-error') return kinds.includes('disk');
+  return kind !== 'operation' || required.includes('operations');
+}
+
+/** Returns the episodes of a seed. Each search continues the cycle where the previous one ended. */
+export function episodesOf(subject: ProbedSubject, seed: number): TestSpec[] {
+  if (!hasEpisodes(subject)) return [];
   const plan = planOf(subject, 'sim', seed);
   if (!isElectionLayout(plan.name)) return [];
-  const canCrash = crashKinds.some(({ kind }) => plan.kinds.includes(kind));
-  return search.flatMap((kind, i) => {
-    if (kind === 'storage' && !canCrash) return [];
-    if (kind === 'disk-error' && !plan.kinds.includes('disk')) return [];
-    if (kind === 'operation' && !plan.required.includes('operations')) return [];
-    const number = countOf(kind, search.slice(0, i));
-    const turn = plan.turn * countOf(kind, search) + number;
-    return generators[kind](plan, turn, mixName(seed, `${kind}/${number}`) >>> 1);
+  const kinds = cycle.filter((kind) => isPossible(kind, plan));
+  // The count wraps around, so that the positions of a huge seed remain safe integers.
+  const first = episodesPerSearch * (countBefore(plan, plan.turn, isElectionLayout) % 2 ** 32);
+  return upTo(episodesPerSearch).map((i) => {
+    const [lap, at] = [Math.floor((first + i) / kinds.length), (first + i) % kinds.length];
+    const kind = kinds[at] as Kind;
+    const turn = lap * countOf(kind, kinds) + countOf(kind, kinds.slice(0, at));
+    return generators[kind](plan, turn, mixName(seed, `episode/${i}`) >>> 1);
   });
 }
