@@ -13,6 +13,7 @@ import { huntPlanOf, planOf } from './generate/plan.ts';
 import { upTo } from './generate/sampling.ts';
 import { hasEpisodes } from './generate/server-episodes.ts';
 import { isElectionLayout } from './situations/situation.ts';
+import { type SituationName, situations } from './situations/table.ts';
 import { strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
 
@@ -29,11 +30,17 @@ interface SeedRange {
 const hasRandomFaults = ({ schedule }: TestSpec): boolean =>
   schedule.some(({ sequence }) => sequence === 'random-faults');
 
+/** Returns the items with the next of `others` after the first, and then after every `nth`. */
+const interspersed = <T>(items: readonly T[], others: Iterator<T, undefined>, nth: number): T[] =>
+  items.flatMap((one, i) => {
+    const other = i % nth === 0 ? others.next().value : undefined;
+    return other === undefined ? [one] : [one, other];
+  });
+
 /**
  * Returns the seeds that run first: the earliest seed of each situation, so that a hunt from any
  * seed soon tries every situation. They alternate with election and operation tests, which find
- * most protocol bugs. One of those costs several times as much if it has a search, and then follows
- * only every second situation.
+ * most protocol bugs.
  */
 export function openingSeeds(
   subject: HuntSubject,
@@ -43,26 +50,25 @@ export function openingSeeds(
   const { round, space, loop } = huntPlanOf(subject, world);
   // Built-in algorithms have no `space`, and stepped nodes have a `loop`. Both run in seed order.
   if (space === undefined || loop !== undefined) return [];
-  const names = upTo(Math.min(runs, 2 * round.length)).map(
-    (offset) => planOf(subject, world, seed + offset).name,
-  );
-  const isInShard = (offset: number): boolean => offset % shard.of === shard.index - 1;
-  const strategy = strategyOf(subject.system, world);
-  const isSearched = world === 'sim' && hasEpisodes(subject);
-  const elections = names
-    .keys()
-    .filter((offset) => isInShard(offset) && isElectionLayout(names[offset]))
-    // No seed with a search is skipped, because consecutive searches have every kind of episode.
-    .filter((offset) => isSearched || !hasRandomFaults(strategy.generate(subject, seed + offset)));
-  const firstOfEachSituation = [...new Set(round)]
+  const nameOf = (one: number): SituationName => planOf(subject, world, one).name;
+  const seeds = upTo(Math.min(runs, 2 * round.length)).map((offset) => seed + offset);
+  const names = seeds.map(nameOf);
+  const isInShard = (one: number): boolean => (one - seed) % shard.of === shard.index - 1;
+  const elections = seeds.values().filter((one) => isInShard(one) && isElectionLayout(nameOf(one)));
+  const firstOfEach = [...new Set(round)]
     .filter((name) => names.includes(name) && !isElectionLayout(name))
-    .map((name) => names.indexOf(name))
+    .map((name) => seed + names.indexOf(name))
     .filter(isInShard);
-  return firstOfEachSituation
-    .flatMap((offset, i) =>
-      isSearched && i % 2 === 1 ? offset : [offset, elections.next().value ?? []].flat(),
-    )
-    .map((offset) => seed + offset);
+  if (world === 'real' || !hasEpisodes(subject)) {
+    const { generate } = strategyOf(subject.system, world);
+    const suitable = elections.filter((one) => !hasRandomFaults(generate(subject, one)));
+    return interspersed(firstOfEach, suitable, 1);
+  }
+  // Episodes have the crashes and partitions of most situations, but not a situation's own faults.
+  const hasOwnFaults = (one: number): number => Number('faults' in situations[nameOf(one)]);
+  const ordered = firstOfEach.toSorted((a, b) => hasOwnFaults(b) - hasOwnFaults(a));
+  // A search costs several tests. None is skipped, because consecutive ones complement each other.
+  return interspersed(ordered, elections, 2);
 }
 
 /** Yields every seed of the range once, beginning with those in `first`. */

@@ -83,6 +83,11 @@ describe('the situations of a hunt', () => {
     }
   });
 
+  it('come first with their own faults, unless the hunt has no episodes', () => {
+    const firstOf = (subject) => planOf(subject, 'sim', orderOf(subject, 1000, 200)[0]).name;
+    assert.deepEqual([full, { ...full, nodes: 1 }].map(firstOf), ['torn-writes', 'recovery']);
+  });
+
   it('leave each seed to exactly one shard', () => {
     for (const from of firstSeeds)
       for (const runs of [1, 10, 200]) {

@@ -172,7 +172,8 @@ const generators = {
 export function hasEpisodes(subject: ProbedSubject): boolean {
   const { system, hasCostlyStart, hasCostlyClients } = subject;
   if (!hasOwnIo(system) || hasCostlyStart || hasCostlyClients) return false;
-  return hasOwnAdapter(huntPlanOf(subject, 'sim'));
+  const plan = huntPlanOf(subject, 'sim');
+  return hasOwnAdapter(plan) && plan.round.some(isElectionLayout);
 }
 
 function isPossible(kind: Kind, { kinds, required }: Plan): boolean {
