@@ -102,7 +102,7 @@ describe("a server's episodes", () => {
 
   for (const [bug, [, , isNeeded]] of Object.entries(bugs))
     it(`find ${bug}`, async () => {
-      const episodes = upTo(60)
+      const episodes = upTo(240)
         .flatMap((seed) => episodesOf({ system, workload: 'register' }, seed + 1))
         .filter(({ schedule }) => schedule.some(isNeeded));
       for (const episode of episodes) {
@@ -120,7 +120,7 @@ describe("a server's episodes", () => {
       workload: 'register',
       systemOptions: { edits: 'pre-vote deaf-candidate' },
     };
-    const episodes = upTo(60)
+    const episodes = upTo(240)
       .flatMap((seed) => episodesOf(subject, seed + 1))
       .filter(({ schedule }) => schedule.some(({ sequence }) => sequence === 'quorum-rounds'));
     for (const episode of episodes) {

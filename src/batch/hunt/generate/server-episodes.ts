@@ -25,25 +25,26 @@ import { upTo } from './sampling.ts';
  */
 const episodesPerSearch = 5;
 
-/** The kinds of episode, in turn. They alternate, so that even a short hunt has most of them. */
+/** The kinds of episode, in turn. Each is spread evenly, because a hunt may begin anywhere. */
 const cycle = [
   'conflict',
   'protocol',
-  'quorum',
-  'operation',
   'storage',
-  'protocol',
+  'quorum',
   'catch-up',
   'protocol',
   'io',
+  'conflict',
   'disk-error',
   'protocol',
   'storage',
+  'operation',
   'quorum',
   'protocol',
-  'catch-up',
   'conflict',
+  'catch-up',
   'storage',
+  'protocol',
   'io',
   'disk-error',
 ] as const;
