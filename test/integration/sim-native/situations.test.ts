@@ -96,8 +96,8 @@ describe('situations', () => {
       const isChange = ({ fault, sequence }) =>
         sequence === 'operation-rounds' && fault.kind === 'membership';
       const searched = { ...withMembers, workload: 'register' };
-      const episodes = upTo(160)
-        .flatMap((round) => episodesOf(searched, seedOf(searched, 'elections', round)))
+      const episodes = upTo(300)
+        .flatMap((seed) => episodesOf(searched, seed + 1))
         .filter(({ schedule }) => schedule.some(isChange));
       const result = (test, bug) => resultOf(searched, '', test, { bug });
       for (const episode of episodes) {
@@ -113,8 +113,8 @@ describe('situations', () => {
 
     for (const bug of ['late-sync', 'unlinks-first', 'unsynced-rename'])
       it(`a search's storage episodes find ${bug}`, async () => {
-        const episodes = upTo(200)
-          .flatMap((round) => episodesOf(subject, seedOf(subject, 'elections', round)))
+        const episodes = upTo(400)
+          .flatMap((seed) => episodesOf(subject, seed + 1))
           .filter(({ schedule }) => schedule.some(({ sequence }) => sequence === 'storage'));
         for (const episode of episodes) {
           if (!(await resultOf(subject, '', episode, { bug })).startsWith('failed')) continue;
