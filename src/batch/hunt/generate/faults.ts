@@ -74,5 +74,9 @@ export const isDeparture = (fault: FaultSpec): boolean =>
   fault.kind === 'membership' && ['remove', 'demote'].includes(String(fault['change']));
 
 /** The part of an entry that cuts off a minority, so that the leader needs this node to commit. */
-export const bareQuorumWith = (node: string) =>
-  ({ fault: refuse, target: 'minority', withLeader: false, except: node }) as const;
+export const bareQuorumWith = (node: string): Omit<ScheduleEntry, 'at' | 'for'> => ({
+  fault: refuse,
+  target: 'minority',
+  withLeader: false,
+  except: node,
+});
