@@ -60,8 +60,8 @@ export function openingSeeds(
     .map((name) => seed + names.indexOf(name))
     .filter(isInShard);
   if (world === 'real' || !hasEpisodes(subject)) {
-    const { generate } = strategyOf(subject.system, world);
-    const suitable = elections.filter((one) => !hasRandomFaults(generate(subject, one)));
+    const strategy = strategyOf(subject.system, world);
+    const suitable = elections.filter((one) => !hasRandomFaults(strategy.generate(subject, one)));
     return interspersed(firstOfEach, suitable, 1);
   }
   // Episodes have the crashes and partitions of most situations, but not a situation's own faults.
