@@ -17,7 +17,8 @@ const smallTests = `--workers 1 --time 4s --rate 40 --clients 6 --workload regis
 
 for (const [language, tools] of Object.entries(toolsByLanguage)) {
   describe(`the quick start for ${language}`, () => {
-    const bug = language === 'JavaScript' ? 'checker linearizable' : 'stale read';
+    // A stale read has that name only if the two writes before it do not overlap.
+    const bug = 'checker linearizable';
     let reader: Reader | undefined;
     afterEach(() => {
       reader?.stop();
