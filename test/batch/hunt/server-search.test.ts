@@ -80,11 +80,11 @@ describe("a server's search", () => {
       }
     });
 
-    it('of which some interrupt writes, and end with a crash of all nodes', () => {
+    it('of which three in each cycle interrupt writes, and end with a crash of all nodes', () => {
       for (const fixed of [{}, { time: 1 }, { time: 30 }, { nemesis: ['partition', 'kill'] }]) {
         const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
-        const episodes = all.filter(isStorage);
-        assert.ok(episodes.length > 10);
+        const episodes = all.slice(0, 4 * (fixed.nemesis ? 17 : 19)).filter(isStorage);
+        assert.equal(episodes.length, 4 * 3);
         for (const { schedule, time } of episodes) {
           const { at, fault, target } = schedule.at(-1);
           assert.deepEqual([at + 1, target], [Math.round(1000 * (fixed.time ?? time)), 'all']);
@@ -185,9 +185,11 @@ describe("a server's search", () => {
       assert.ok(sizes.some((size) => size > 8192) && sizes.every((size) => size <= 20_000));
     });
 
-    it('of which some have no request before their first fault', () => {
-      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed));
-      for (const empty of episodes.filter(({ sentinel }) => !sentinel)) {
+    it('of which one in each cycle has no request before its first fault', () => {
+      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).slice(0, 4 * 19);
+      const empties = episodes.filter(({ sentinel }) => !sentinel);
+      assert.equal(empties.length, 4);
+      for (const empty of empties) {
         assert.equal(empty.sim.skipsLeftoverCheck, true);
         assert.ok(empty.schedule.some(({ at, target }) => at === 0 && target === 'leader'));
       }
@@ -200,6 +202,8 @@ describe("a server's search", () => {
       const searches = seeds
         .filter((seed) => planOf(changing, 'sim', seed).name === 'elections')
         .map((seed) => episodesOf(changing, seed));
+      const cycles = seeds.flatMap((seed) => episodesOf(changing, seed)).slice(0, 4 * 20);
+      assert.equal(cycles.filter(has('operation-rounds')).length, 4);
       const changesOfDeposed = searches.flat().flatMap(({ schedule, focus }) => {
         const moves = schedule.filter(({ sequence }) => sequence === 'operation-rounds');
         const changes = moves.filter(({ fault }) => fault.kind === 'membership');

@@ -17,8 +17,8 @@ const smallTests = `--workers 1 --time 4s --rate 40 --clients 6 --workload regis
 
 for (const [language, tools] of Object.entries(toolsByLanguage)) {
   describe(`the quick start for ${language}`, () => {
-    // A stale read has that name only if the two writes before it do not overlap.
-    const bug = 'checker linearizable';
+    // Python's stale read follows two overlapping writes, so the checker cannot give it that name.
+    const bug = ['Go', 'Java'].includes(language) ? 'stale read' : 'checker linearizable';
     let reader: Reader | undefined;
     afterEach(() => {
       reader?.stop();
