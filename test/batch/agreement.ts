@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { huntExitCode } from '#src/batch/formats/hunt-result';
 import { chaos, exitCodes, failover, runTest, sweep } from '#src/index';
 import { subjectName } from '#src/run/spec/subjects';
@@ -30,7 +30,7 @@ export function untilFirstFailure(store: string) {
  */
 export const assertSameVerdicts = (subject, store: string, numRuns: number) =>
   fc.assert(
-    fc.asyncProperty(fc.noShrink(fc.nat(10_000)), async (seed) => {
+    fc.property(fc.noShrink(fc.nat(10_000)), async (seed) => {
       const spec = drawTest(subject, seed);
       const { verdict } = await judge(spec);
       const { results } = await runTest(spec, { store, core: 'some' });

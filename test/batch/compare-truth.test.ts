@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { matched } from '#packages/core/metrics/alike';
 import { attemptsOf } from '#packages/core/metrics/attempts';
 import { compareEpisodes } from '#packages/core/metrics/compare';
@@ -46,9 +46,9 @@ describe('one test for each difference', () => {
     }
   });
 
-  it('lets no other form of the downtime contradict it', () => {
+  it('lets no other form of the downtime contradict it', async () => {
     const pair = fc.tuple(fc.integer({ min: 0, max: 600 }), fc.integer({ min: 300, max: 1500 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair, { minLength: 3, maxLength: 5 }), (pairs) => {
         const { lostMs, availability, readDowntimeMs, writeDowntimeMs } = rowsOf(pairs);
         assert.equal(availability.verdict.kind, lostMs.verdict.kind);

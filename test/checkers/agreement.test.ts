@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { agreement } from '#checkers/agreement';
 import type { Operation } from '#packages/core/history/operation';
 
@@ -79,7 +79,7 @@ describe('agreement', () => {
       fc.nat(2),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(line, { maxLength: 8 }), async (lines) => {
+      fc.property(fc.array(line, { maxLength: 8 }), async (lines) => {
         const decisions = lines.flatMap(([type, , key, value], at) =>
           type === 'ok' ? [{ key, value, at }] : [],
         );

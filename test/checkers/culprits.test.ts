@@ -1,7 +1,7 @@
 /** Checks by brute force that the set of operations blamed for a violation is minimal. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { casRegister, check, type Operation } from 'porcupine-ts';
 import { culprits } from '#checkers/linearizable/culprits';
 
@@ -54,8 +54,8 @@ const histories = fc
   );
 
 describe('the blamed operations', () => {
-  it('are a minimum set whose removal makes the history linearizable', () => {
-    fc.assert(
+  it('are a minimum set whose removal makes the history linearizable', async () => {
+    await fc.assert(
       fc.property(histories, (operations) => {
         if (isLinearizable(operations)) return;
         const found = culprits(model, operations, operations, { timeLimitMs: 20_000 });

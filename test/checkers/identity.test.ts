@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { identity, keyName } from '#checkers/identity';
 import { checkers } from '#checkers/index';
 import { linearizable } from '#checkers/linearizable/linearizable';
@@ -106,7 +106,7 @@ describe('value identity', () => {
     });
   }
 
-  it('is equal exactly for equal JSON values', () => {
+  it('is equal exactly for equal JSON values', async () => {
     const value = fc.jsonValue({ maxDepth: 2 });
     const plain = (one: unknown): string =>
       JSON.stringify(one, (_, inner: unknown) =>
@@ -114,7 +114,7 @@ describe('value identity', () => {
           ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1)))
           : inner,
       );
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (a, b) => {
         assert.equal(identity(a) === identity(b), plain(a) === plain(b));
       }),
@@ -208,14 +208,14 @@ describe('the keys 0 and "0"', () => {
     assert.equal(await verdictOf('log', history), true);
   });
 
-  it('have different display names, like any two keys', () => {
+  it('have different display names, like any two keys', async () => {
     const key = fc.oneof(
       fc.double(),
       fc.integer(),
       fc.string(),
       fc.constantFrom('0', '"0"', '"\\"0\\""', '', 'NaN', '1e21'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(key, key, (a, b) => {
         assert.equal(keyName(a) === keyName(b), a === b || Object.is(a, b));
       }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CheckResult } from '#checkers/checker';
 import {
   type LinearizableEvidence,
@@ -296,8 +296,8 @@ const recorded = fc
   });
 
 describe('linearizability of simulated register histories', () => {
-  it('accepts every correct history', () => {
-    fc.assert(
+  it('accepts every correct history', async () => {
+    await fc.assert(
       fc.property(recorded, (lines) => {
         const { valid, provesNothing } = check(unique(lines));
         return valid === true || provesNothing === true;
@@ -308,7 +308,7 @@ describe('linearizability of simulated register histories', () => {
     );
   });
 
-  it('is invariant under irrelevant changes, and its witness is itself a violation', () => {
+  it('is invariant under irrelevant changes, and its witness is itself a violation', async () => {
     const changed = fc.tuple(recorded, fc.nat(), fc.nat(3)).map(([lines, at, value]) => {
       const reads = lines.filter((one) => one.f === 'read' && one.type === 'ok');
       const wrong = reads[at % Math.max(1, reads.length)];
@@ -326,7 +326,7 @@ describe('linearizability of simulated register histories', () => {
       const evidence = lines.filter((_, index) => named.has(index));
       assert.equal(check(evidence).valid, false, 'the evidence alone');
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
     assert.ok(violations > 50, `${violations} violations`);
   });
 });

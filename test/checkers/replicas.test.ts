@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ReplicaEvidence, RevisionOrder, replicas } from '#checkers/replicas';
 import { watchReplicas } from '#src/adapter/replicas';
 import type { At, Digest } from '#src/adapter/system';
@@ -26,10 +26,10 @@ function watched(digest?: (node: string, round: number) => Digest | Promise<Dige
 }
 
 describe('replica comparison', () => {
-  it('finds a decreasing revision exactly if a comparison of all pairs does', () => {
+  it('finds a decreasing revision exactly if a comparison of all pairs does', async () => {
     const request = fc.record({ start: fc.nat(20), length: fc.nat(8), revision: fc.nat(5) });
     const verdicts = new Set<boolean>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(request, { maxLength: 6 }), (given) => {
         // Invocations are at even times and completions at odd ones.
         const all = given.map(({ start, length, revision }) => ({

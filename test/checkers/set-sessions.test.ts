@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CheckResult } from '#checkers/checker';
 import { setSessions } from '#checkers/set-sessions';
 import type { Operation } from '#packages/core/history/operation';
@@ -13,9 +13,9 @@ const step = fc.record({
 });
 
 describe('session guarantees of sets', () => {
-  it('reports a read exactly if it lacks what an earlier operation of its session showed', () => {
+  it('reports a read exactly if it lacks what an earlier operation of its session showed', async () => {
     const names = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 8 }), (steps) => {
         const history = steps.flatMap((one, i): Operation[] => {
           const op = { ...one, time: i, f: Array.isArray(one.value) ? 'read' : 'add' };

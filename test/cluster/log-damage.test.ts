@@ -1,7 +1,7 @@
 /** Power loss and corruption of the write-ahead log, and how recovery handles them. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Unavailable } from '#nemesis/world/world';
 import { stream } from '#packages/core/random/random';
 import { damaged, withoutUnsynced, withTornWrites } from '#src/builtin/cluster/log-damage';
@@ -60,8 +60,8 @@ const written = fc
 const recordsOf = (batches: Written['batches']) => batches.flat().map((text) => JSON.parse(text));
 
 describe('write-ahead log faults', () => {
-  it('power loss keeps exactly the synced records', () => {
-    fc.assert(
+  it('power loss keeps exactly the synced records', async () => {
+    await fc.assert(
       fc.property(written, ({ log, syncedBytes, writes, batches, syncedBatches }) => {
         const { bytes } = withoutUnsynced(log, syncedBytes, writes);
         const { records, torn } = decodeLog(bytes);
@@ -72,9 +72,9 @@ describe('write-ahead log faults', () => {
     );
   });
 
-  it('torn writes keep the synced records and a prefix of the rest, and are not reported as corruption', () => {
+  it('torn writes keep the synced records and a prefix of the rest, and are not reported as corruption', async () => {
     const kept = new Set<number>();
-    fc.assert(
+    await fc.assert(
       fc.property(written, fc.nat(), ({ log, syncedBytes, writes, ...rest }, seed) => {
         const random = stream(seed, 'torn');
         const { bytes } = withTornWrites(log, syncedBytes, writes, random);
@@ -91,8 +91,8 @@ describe('write-ahead log faults', () => {
     );
   });
 
-  it('bit rot and misdirected writes are always detected', () => {
-    fc.assert(
+  it('bit rot and misdirected writes are always detected', async () => {
+    await fc.assert(
       fc.property(
         written,
         fc.nat(),
@@ -115,8 +115,8 @@ describe('write-ahead log faults', () => {
     );
   });
 
-  it('truncation is detected, loses no record or is refused', () => {
-    fc.assert(
+  it('truncation is detected, loses no record or is refused', async () => {
+    await fc.assert(
       fc.property(written, fc.integer({ min: 1, max: 20_000 }), ({ log, batches }, bytes) => {
         let left: Buffer | undefined;
         try {

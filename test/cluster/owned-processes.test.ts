@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ownedProcesses, type ProcessControl } from '#src/cluster/owned-processes';
 
 /** A fake process with a real one's state transitions. `fails` makes the next start fail. */
@@ -115,7 +115,7 @@ describe('processes owned by faults', () => {
       what: fc.constantFrom('kill', 'pause', 'release'),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { maxLength: 12 }), async (actions) => {
+      fc.property(fc.array(action, { maxLength: 12 }), async (actions) => {
         const { processes, one, two } = setUp();
         const wants = new Map<string, string[]>();
         const pending = actions.map(({ owner, what }) => {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { loadSchedule } from '#nemesis/schedule/validate';
 import { parseUserJson } from '#packages/core/user-files/json';
 import { maxFileMiB, readUserText } from '#packages/core/user-files/text';
@@ -71,10 +71,10 @@ describe('user files', () => {
     wrong('['.repeat(100_000), /limit of 200 levels/);
   });
 
-  it('exactly what JSON.parse accepts is accepted', () => {
+  it('exactly what JSON.parse accepts is accepted', async () => {
     const pieces = fc.constantFrom(...'[]{}:,"\\ \n-1'.split(''), '"a"', '"a":', 'null', '0');
     const texts = fc.oneof(fc.json(), fc.string({ unit: pieces, maxLength: 7 }));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         let expected: unknown;
         try {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commonStartMs } from '#src/adapter/stepped/clock';
 import { FaultFreePhase } from '#src/adapter/stepped/explorer/fault-free-phase';
 import { runBatch } from '#src/adapter/stepped/explorer/in-module';
@@ -41,9 +41,9 @@ function assertNames(setup, namesIn, expected, fewestEpisodes = 15) {
 }
 
 describe('the adversary', () => {
-  it('leaves a trace that can be stored, and replays to the same inputs', () => {
+  it('leaves a trace that can be stored, and replays to the same inputs', async () => {
     const links = fc.constantFrom('reliable', 'fifo', 'datagram');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), links, (seed, kind) => {
         const setup = changing(['read', 'write', 'membership', 'rejoin'], [...kinds, 'transfer']);
         setup.episode.links = kind;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fewerActions } from '#src/batch/hunt/shrink/fewer-actions';
 import { upTo } from './set-up.ts';
 
@@ -29,13 +29,10 @@ const needing = (ids) => (actions) =>
 describe('shrinking the actions of an episode', () => {
   it('leaves exactly those that the failure needs', () =>
     fc.assert(
-      fc.asyncProperty(
-        fc.subarray(upTo(41).slice(1), { minLength: 1, maxLength: 6 }),
-        async (ids) => {
-          const { best } = await shrunk(numbered(steps(40)), needing(ids));
-          assert.deepEqual(idsOf(best), ids);
-        },
-      ),
+      fc.property(fc.subarray(upTo(41).slice(1), { minLength: 1, maxLength: 6 }), async (ids) => {
+        const { best } = await shrunk(numbered(steps(40)), needing(ids));
+        assert.deepEqual(idsOf(best), ids);
+      }),
       { numRuns: 30 },
     ));
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { effectsIn } from '#src/adapter/stepped/contract';
 import { EpisodeRun } from '#src/adapter/stepped/explorer/episode';
 import { FaultFreePhase } from '#src/adapter/stepped/explorer/fault-free-phase';
@@ -84,10 +84,10 @@ describe("the network of a program's own clients", () => {
   };
 
   for (const [network, kinds] of Object.entries(allowed)) {
-    it(`has all that ${network} allows, and no subsequence of an episode has more`, () => {
+    it(`has all that ${network} allows, and no subsequence of an episode has more`, async () => {
       const [setup, counts] = [setupOf(network), noCounts()];
       const keeps = fc.array(fc.nat(5), { minLength: 20, maxLength: 40 });
-      fc.assert(
+      await fc.assert(
         fc.property(fc.nat(), keeps, (seed, kept) => {
           const { trace } = explore(setup, seed, tally(counts, toyService())).state;
           const actions = trace.filter((_, i) => kept[i % kept.length] < 5);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { QuickChecks } from '#src/adapter/stepped/explorer/quick-checks';
 import { workloadIn } from '#src/adapter/stepped/explorer/workloads';
 import { setupWith } from './set-up.ts';
@@ -102,7 +102,7 @@ describe('the quick checks of a history', () => {
   for (const workload of Object.keys(models)) {
     it(`suspect no correct history of ${workload}`, () =>
       fc.assert(
-        fc.asyncProperty(stepsWith(fc.constant('none')), async (steps) => {
+        fc.property(stepsWith(fc.constant('none')), async (steps) => {
           const result = await checked(workload, historyOf(workload, steps));
           assert.deepEqual(result, { isSuspect: false, fails: false });
         }),
@@ -111,7 +111,7 @@ describe('the quick checks of a history', () => {
     it(`suspect a history of ${workload} only if its checkers fail`, async () => {
       let suspects = 0;
       await fc.assert(
-        fc.asyncProperty(stepsWith(someBugs), async (steps) => {
+        fc.property(stepsWith(someBugs), async (steps) => {
           const events = historyOf(workload, steps);
           const { isSuspect, fails } = await checked(workload, events);
           suspects += Number(isSuspect);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { replayOf } from '#src/adapter/stepped/explorer/policy';
 import { drive, explore, setupWith, worldOf } from './set-up.ts';
 
@@ -9,10 +9,10 @@ const faults = ['kill', 'power-loss', 'pause', 'slow-link'];
  * Replays subsequences of the adversary's episodes. `watch` returns an observer, which asserts the
  * property and calls `count` each time.
  */
-function forSubsequences(setup, watch) {
+async function forSubsequences(setup, watch) {
   let checks = 0;
   const keeps = fc.array(fc.nat(5), { minLength: 20, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), keeps, (seed, kept) => {
       const actions = explore(setup, seed).state.trace.filter((_, i) => kept[i % kept.length] < 5);
       const observers = [];
@@ -28,9 +28,9 @@ function forSubsequences(setup, watch) {
 const linkOf = ({ from, to }) => `${from.name} ${to.name}`;
 
 describe('any subsequence of an episode', () => {
-  it('neither reorders nor duplicates messages on fifo links', () => {
+  it('neither reorders nor duplicates messages on fifo links', async () => {
     const episode = { links: 'fifo', faults: [...faults, 'partition', 'loss'] };
-    forSubsequences(setupWith({ episode }), (count) => {
+    await forSubsequences(setupWith({ episode }), (count) => {
       const last = new Map();
       return {
         delivered(message) {
@@ -43,8 +43,8 @@ describe('any subsequence of an episode', () => {
     });
   });
 
-  it('loses messages on reliable links only when their recipient restarts', () => {
-    forSubsequences(setupWith({ episode: { links: 'reliable', faults } }), (count) => {
+  it('loses messages on reliable links only when their recipient restarts', async () => {
+    await forSubsequences(setupWith({ episode: { links: 'reliable', faults } }), (count) => {
       let inFlight = [];
       return {
         sent: (message) => inFlight.push(message),
@@ -58,7 +58,7 @@ describe('any subsequence of an episode', () => {
     });
   });
 
-  it('delivers no message across a partition', () => {
+  it('delivers no message across a partition', async () => {
     const crosses = ({ fault: { cuts, direction = 'both' }, nodes }, { from, node }) => {
       if (cuts) return cuts.some(([a, b]) => a === from && b === node);
       const isOutgoing = nodes.includes(from);
@@ -66,7 +66,7 @@ describe('any subsequence of an episode', () => {
     };
     // A queued message has already arrived, so the actions count, and not the inputs.
     const episode = { faults: ['partition'] };
-    forSubsequences(setupWith({ episode }), (count, { trace }) => {
+    await forSubsequences(setupWith({ episode }), (count, { trace }) => {
       const partitions = new Map();
       let position = 0;
       return {
@@ -84,10 +84,10 @@ describe('any subsequence of an episode', () => {
     });
   });
 
-  it('leaves at least two voters', () => {
+  it('leaves at least two voters', async () => {
     const operations = ['read', 'write', 'membership', 'learners', 'rejoin'];
     const setup = setupWith({ operations, spares: ['n4', 'n5'], episode: { faults, spares: 2 } });
-    forSubsequences(setup, (count) => {
+    await forSubsequences(setup, (count) => {
       const [joined, left] = [new Set(setup.nodes), new Set()];
       return {
         requested({ f, subject }) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   anyOf,
   delay,
@@ -56,8 +56,8 @@ describe('mix', () => {
     assert.equal(fs(run.invocations).filter((f) => f === 'b').length, 20);
   });
 
-  it('emits every operation of every generator', () => {
-    fc.assert(
+  it('emits every operation of every generator', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(30), { minLength: 1, maxLength: 6 }),
         fc.integer(),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   cycle,
   imperfect,
@@ -53,8 +53,8 @@ describe('sources', () => {
     );
   });
 
-  it('numbered values have no gaps for any concurrency and outcome', () => {
-    fc.assert(
+  it('numbered values have no gaps for any concurrency and outcome', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 20 }), (seed, concurrency) => {
         const writes = limit(
           100,
@@ -80,8 +80,8 @@ describe('sources', () => {
 });
 
 describe('limit', () => {
-  it('is exact for any count, concurrency and outcome', () => {
-    fc.assert(
+  it('is exact for any count, concurrency and outcome', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(200),
         fc.integer({ min: 1, max: 30 }),
@@ -144,8 +144,8 @@ describe('repeat and cycle', () => {
 });
 
 describe('processLimit', () => {
-  it('runs up to the process limit without exceeding it', () => {
-    fc.assert(
+  it('runs up to the process limit without exceeding it', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 10 }),
         fc.nat(20),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   anyOf,
   clients,
@@ -32,8 +32,8 @@ describe('independentKeys', () => {
     );
   });
 
-  it('with threadsPerKey, runs each key to completion on a single thread group', () => {
-    fc.assert(
+  it('with threadsPerKey, runs each key to completion on a single thread group', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 4 }),
         fc.integer({ min: 1, max: 5 }),

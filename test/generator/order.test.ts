@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   anyOf,
   clients,
@@ -19,8 +19,8 @@ import {
 import { forever, fs, invoked, spans, timesMs } from './support.ts';
 
 describe('phases', () => {
-  it('never overlap', () => {
-    fc.assert(
+  it('never overlap', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(15), { minLength: 1, maxLength: 5 }),
         fc.integer({ min: 1, max: 8 }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { imperfect, perfect, type Simulated, simulate } from '#packages/core/generator/index';
 import { type ScriptedOperation, scripted, scriptOf } from '#packages/core/generator/script';
 
@@ -21,8 +21,8 @@ const sorted = (operations: readonly ScriptedOperation[]) =>
   operations.toSorted((a, b) => a.thread - b.thread || a.at - b.at);
 
 describe('scripted operations', () => {
-  it('run once each, on their thread, at the scheduled time', () => {
-    fc.assert(
+  it('run once each, on their thread, at the scheduled time', async () => {
+    await fc.assert(
       fc.property(operationsOf(4), (operations) => {
         const { events } = simulate(scripted(operations), {
           concurrency: 4,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   anyOf,
   clients,
@@ -74,8 +74,8 @@ describe('clients and nemesis', () => {
 });
 
 describe('reserve', () => {
-  it('confines each generator to its thread range', () => {
-    fc.assert(
+  it('confines each generator to its thread range', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 5 }),
         fc.integer({ min: 1, max: 5 }),
@@ -138,8 +138,8 @@ describe('reserve', () => {
 });
 
 describe('eachThread', () => {
-  it('gives every thread its own copy', () => {
-    fc.assert(
+  it('gives every thread its own copy', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 12 }),
         fc.nat(6),

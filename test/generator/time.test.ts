@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   anyOf,
   clients,
@@ -18,8 +18,8 @@ import {
 import { alwaysPending, forever, fs, invoked, timesMs } from './support.ts';
 
 describe('stagger', () => {
-  it('maintains the rate for any number of threads', () => {
-    fc.assert(
+  it('maintains the rate for any number of threads', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.integer({ min: 5, max: 100 }),
@@ -99,8 +99,8 @@ describe('timeLimit', () => {
     assert.deepEqual(timesMs(invoked(late)), [5, 7, 9, 11, 13]);
   });
 
-  it('invokes nothing at or after the deadline', () => {
-    fc.assert(
+  it('invokes nothing at or after the deadline', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.integer({ min: 1, max: 200 }),

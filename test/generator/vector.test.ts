@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Vector } from '#packages/core/generator/vector';
 
 describe('vector', () => {
-  it('behaves like an immutable array', () => {
-    fc.assert(
+  it('behaves like an immutable array', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 200 }), fc.array(fc.nat()), (length, changes) => {
         let list = Array.from({ length }, (_, i) => -i);
         let vector = Vector.from(length, (i) => -i);

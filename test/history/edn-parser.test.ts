@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { parseEDNString, toEDNString } from 'edn-data';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Edn,
   EdnError,
@@ -42,8 +42,8 @@ const { value: anyEdn } = fc.letrec<{ value: unknown; leaf: unknown }>((tie) => 
 }));
 
 describe('EDN', () => {
-  it('agrees with edn-data on values that edn-data serialized', () => {
-    fc.assert(
+  it('agrees with edn-data on values that edn-data serialized', async () => {
+    await fc.assert(
       fc.property(anyEdn, (value) => {
         const text = toEDNString(value as Parameters<typeof toEDNString>[0]);
         const theirs = parseEDNString(text, {
@@ -56,13 +56,13 @@ describe('EDN', () => {
     );
   });
 
-  it('parses equal sets identically in any element order', () => {
+  it('parses equal sets identically in any element order', async () => {
     const printed = fc
       .uniqueArray(anyEdn.map((value) => toEDNString(value as Parameters<typeof toEDNString>[0])))
       .chain((items) =>
         fc.tuple(fc.constant(items), fc.shuffledSubarray(items, { minLength: items.length })),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(printed, ([items, shuffled]) => {
         const [one, other] = [items, shuffled].map((all) => plain(parse(`[#{${all.join(' ')}}]`)));
         assert.deepEqual(one, other);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BadInput } from '#packages/core/errors';
 import { type HistoryFormat, parseHistory, writeEdn } from '#packages/core/history/index';
 import type { Operation } from '#packages/core/history/operation';
@@ -28,8 +28,8 @@ const asTuple = (op: Operation): Operation =>
   op.key === undefined ? op : { ...op, value: op.value ?? null };
 
 describe("Jepsen's EDN", () => {
-  it('round-trips any history with tagged tuples', () => {
-    fc.assert(
+  it('round-trips any history with tagged tuples', async () => {
+    await fc.assert(
       fc.property(anyHistory, (original) => {
         const read = parse(writeEdn(original, { tuples: 'tagged' }));
         assert.deepEqual(read.history, original.map(asTuple));
@@ -38,11 +38,11 @@ describe("Jepsen's EDN", () => {
     );
   });
 
-  it('round-trips untagged tuples with the independent option', () => {
+  it('round-trips untagged tuples with the independent option', async () => {
     const keyed = anyHistory.map((ops) =>
       ops.map((op) => (op.process === 'nemesis' ? without(op) : { ...op, key: op.key ?? 'k' })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(keyed, (original) => {
         assert.deepEqual(parse(writeEdn(original), true).history, original.map(asTuple));
       }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BadInput } from '#packages/core/errors';
 import { type HistoryFormat, parseHistory } from '#packages/core/history/index';
 import { ednReader } from '#packages/porcupine-ts/src/history/edn';
@@ -48,13 +48,13 @@ describe('chunked input', () => {
     [jepsenLogReader, 'x\n0\t:invoke\t:write\t"a\\tb"\n0\t:ok\t:write\t"a\\tb"'],
   ];
 
-  it('parses the same for any chunk boundaries', () => {
+  it('parses the same for any chunk boundaries', async () => {
     for (const [reader, text] of texts) {
       const whole = reader('h');
       whole.write(text);
       const expected = whole.finish();
       assert.ok(expected.history.length >= 2, text);
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(fc.nat({ max: text.length })), (cuts) => {
           const chunked = reader('h');
           let from = 0;

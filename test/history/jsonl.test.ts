@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BadInput } from '#packages/core/errors';
 import { parseHistory, serializeHistory, serializeOperation } from '#packages/core/history/index';
 import { anyHistory, history } from './support.ts';
@@ -24,8 +24,8 @@ const invoke = '{"type":"invoke","process":0,"f":"read","value":null}';
 const ok = '{"type":"ok","process":0,"f":"read","value":1}';
 
 describe('history in JSON lines', () => {
-  it('round-trips any history', () => {
-    fc.assert(
+  it('round-trips any history', async () => {
+    await fc.assert(
       fc.property(anyHistory, (original) => {
         const read = parse(serializeHistory(original));
         assert.deepEqual(read.history, original);

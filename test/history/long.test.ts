@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { withReduction } from '#checkers/reduce';
 import { parseHistory, serializeHistory, validateHistory } from '#packages/core/history/index';
 import { invocationCounts } from '#packages/core/history/long';
@@ -80,8 +80,8 @@ describe('a long history', () => {
     assert.deepEqual(invocationCounts(readAsLong(serializeHistory(lines))), expected);
   });
 
-  it('has the same operations as the general parser returns', () => {
-    fc.assert(
+  it('has the same operations as the general parser returns', async () => {
+    await fc.assert(
       fc.property(anyHistory, (lines) => {
         const text = serializeHistory(lines);
         const plain = parseHistory(text, { format: 'jsonl' }).history;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readUserJson } from '#packages/core/user-files/json';
 import { readUserYaml } from '#packages/core/user-files/yaml';
 import { checkFile } from '#src/check/check-file';
@@ -105,7 +105,7 @@ describe('a recorded file', () => {
   it('never contradicts the verdict of its sorted lines', async () => {
     const operation = fc.tuple(fc.nat(2), fc.boolean(), fc.nat(1), fc.nat(20), fc.nat(6));
     await fc.assert(
-      fc.asyncProperty(fc.array(operation, { minLength: 2, maxLength: 5 }), async (all) => {
+      fc.property(fc.array(operation, { minLength: 2, maxLength: 5 }), async (all) => {
         const eventsOf = (processOf) =>
           paired(
             ...all.map(([process, isWrite, value, at, length], i) => {

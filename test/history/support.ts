@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Operation, OperationType } from '#packages/core/history/operation';
 import { anyCodePoint } from '#test/support/unicode';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Round } from '#packages/core/metrics/alike';
 import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/compare';
 import {
@@ -256,9 +256,9 @@ const anyEpisode: fc.Arbitrary<Episode> = fc
 const episodes = fc.array(anyEpisode, { maxLength: 14 });
 
 describe('metrics: comparison properties', () => {
-  it('picks the same winner in either system order', () => {
+  it('picks the same winner in either system order', async () => {
     const times = fc.array(fc.nat(300), { minLength: 6, maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(times, (fast) => {
         const slow = fast.map((ms) => ms + 5000);
         const forward = rounds(outages(...fast), outages(...slow));
@@ -271,8 +271,8 @@ describe('metrics: comparison properties', () => {
     );
   });
 
-  it('returns the same verdicts in either system order', () => {
-    fc.assert(
+  it('returns the same verdicts in either system order', async () => {
+    await fc.assert(
       fc.property(episodes, episodes, (a, b) => {
         const forward = compareEpisodes(rounds(a, b));
         const back = compareEpisodes(
@@ -293,8 +293,8 @@ describe('metrics: comparison properties', () => {
     );
   });
 
-  it('finds no significant difference between a system and itself', () => {
-    fc.assert(
+  it('finds no significant difference between a system and itself', async () => {
+    await fc.assert(
       fc.property(episodes, (list) => {
         const kinds = compareEpisodes(rounds(list, list)).map(({ verdict }) => verdict.kind);
         assert.ok(!kinds.includes('larger-than-noise'));
@@ -303,8 +303,8 @@ describe('metrics: comparison properties', () => {
     );
   });
 
-  it('contains no NaN, and every median is within its range', () => {
-    fc.assert(
+  it('contains no NaN, and every median is within its range', async () => {
+    await fc.assert(
       fc.property(episodes, episodes, (a, b) => {
         const rows = compareEpisodes(rounds(a, b));
         for (const { values } of rows) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Operation } from '#packages/core/history/operation';
 import { attemptsOf } from '#packages/core/metrics/attempts';
 import type { FaultWindow } from '#packages/core/metrics/faults';
@@ -36,8 +36,8 @@ const steady = (everyMs: number, fails: (atMs: number, f: string) => boolean): O
 const workloadEndNs = 3000 * ms;
 
 describe('metrics: downtime', () => {
-  it('equals a brute-force calculation, for all operations, for reads and for writes', () => {
-    fc.assert(
+  it('equals a brute-force calculation, for all operations, for reads and for writes', async () => {
+    await fc.assert(
       fc.property(anyHistory, fc.nat(6000 * ms), (history, endNs) => {
         const { fromNs } = measuredSpan(attemptsOf(history), { faults: [], workloadEndNs: endNs });
         const { availability } = measure({ history, faults: [], workloadEndNs: endNs });
@@ -63,11 +63,11 @@ describe('metrics: downtime', () => {
     );
   });
 
-  it('of a fault is never below its longest outage, and the faults never add up to more than the run', () => {
+  it('of a fault is never below its longest outage, and the faults never add up to more than the run', async () => {
     const anyFault = fc
       .tuple(fc.nat(4000), fc.nat(2000), fc.nat(300))
       .map(([at, lasts, delay]) => kill(at + delay, at + delay + lasts, at));
-    fc.assert(
+    await fc.assert(
       fc.property(anyHistory, fc.array(anyFault, { maxLength: 5 }), (history, faults) => {
         const found = measure({ history, faults, workloadEndNs });
         for (const { lostMs, unavailableMs, availability } of found.faults) {

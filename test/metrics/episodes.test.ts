@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { History, Operation } from '#packages/core/history/operation';
 import { availability } from '#packages/core/metrics/availability';
 import {
@@ -259,8 +259,8 @@ const anyEvidence: fc.Arbitrary<EpisodeEvidence> = fc
   );
 
 describe('metrics: episode properties', () => {
-  it('metrics are finite and non-negative, and availability is at most 1', () => {
-    fc.assert(
+  it('metrics are finite and non-negative, and availability is at most 1', async () => {
+    await fc.assert(
       fc.property(anyEvidence, (given) => {
         for (const { figures, atLeast } of episodesOf(given)) {
           for (const value of [...Object.values(figures), ...Object.values(atLeast)]) {
@@ -272,8 +272,8 @@ describe('metrics: episode properties', () => {
     );
   });
 
-  it("whole-run availability matches the run's results", () => {
-    fc.assert(
+  it("whole-run availability matches the run's results", async () => {
+    await fc.assert(
       fc.property(anyEvidence, (given) => {
         const [whole] = episodesOf(given);
         const own = availability(measuredAttempts(given), given);
@@ -283,8 +283,8 @@ describe('metrics: episode properties', () => {
     );
   });
 
-  it('availability and longest outage agree with the brute-force oracle', () => {
-    fc.assert(
+  it('availability and longest outage agree with the brute-force oracle', async () => {
+    await fc.assert(
       fc.property(anyEvidence, (given) => {
         const installed = given.faults
           .filter(
@@ -308,8 +308,8 @@ describe('metrics: episode properties', () => {
     );
   });
 
-  it('each recovery metric has either a value or a lower bound', () => {
-    fc.assert(
+  it('each recovery metric has either a value or a lower bound', async () => {
+    await fc.assert(
       fc.property(anyEvidence, (given) => {
         for (const { fault: name, figures, atLeast } of episodesOf(given)) {
           if (name === wholeRun) continue;
@@ -321,8 +321,8 @@ describe('metrics: episode properties', () => {
     );
   });
 
-  it('every fault has every metric that needs no usage samples', () => {
-    fc.assert(
+  it('every fault has every metric that needs no usage samples', async () => {
+    await fc.assert(
       fc.property(anyEvidence, (given) => {
         for (const { figures } of episodesOf(given).slice(1)) {
           const names = new Set<string>(Object.keys(figures));

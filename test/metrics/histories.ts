@@ -1,6 +1,6 @@
 /** Short, concurrent random histories with every outcome, for property tests of the metrics. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Operation } from '#packages/core/history/operation';
 
 interface Step {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { History, Operation } from '#packages/core/history/operation';
 import { attemptsOf, countOutcomes } from '#packages/core/metrics/attempts';
 import { availability } from '#packages/core/metrics/availability';
@@ -66,8 +66,8 @@ describe('metrics: attempts', () => {
     assert.deepEqual([...attemptsOf(lines)], []);
   });
 
-  it('counts every invocation exactly once', () => {
-    fc.assert(
+  it('counts every invocation exactly once', async () => {
+    await fc.assert(
       fc.property(anyHistory, (lines) => {
         const { counts } = countOutcomes(attemptsOf(lines));
         const invocations = lines.filter((op) => op.type === 'invoke').length;
@@ -102,12 +102,12 @@ describe('metrics: latency', () => {
     assert.throws(() => quantiles(Float64Array.of(1, Number.NaN)), RangeError);
   });
 
-  it('agrees with a brute-force quantile', () => {
+  it('agrees with a brute-force quantile', async () => {
     const some = fc.array(fc.double({ min: 0, max: 1e6, noNaN: true }), {
       minLength: 1,
       maxLength: 60,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(some, (values) => {
         const found = quantiles(Float64Array.from(values));
         for (const [key, perMille] of [
@@ -161,8 +161,8 @@ describe('metrics: availability', () => {
     });
   });
 
-  it('agrees with the brute-force oracle', () => {
-    fc.assert(
+  it('agrees with the brute-force oracle', async () => {
+    await fc.assert(
       fc.property(anyHistory, fc.nat(3_000 * ms), (lines, endNs) => {
         const start = measuredSpan(attemptsOf(lines), { faults: [], workloadEndNs: endNs }).fromNs;
         fc.pre(start < endNs && lines.length > 0);
@@ -175,11 +175,11 @@ describe('metrics: availability', () => {
 });
 
 describe('metrics: gaps', () => {
-  it('agrees with brute force on the longest gap in any interval, across blocks', () => {
+  it('agrees with brute force on the longest gap in any interval, across blocks', async () => {
     const edges = fc
       .uniqueArray(fc.nat(50_000), { maxLength: 4_000, size: 'max' })
       .map((values) => values.sort((a, b) => a - b));
-    fc.assert(
+    await fc.assert(
       fc.property(edges, fc.nat(50_000), fc.nat(50_000), (values, from, to) => {
         const begins = values.filter((_, i) => i % 2 === 0 && i + 1 < values.length);
         const ends = values.filter((_, i) => i % 2 === 1);
@@ -291,8 +291,8 @@ describe('metrics: faults', () => {
     assert.deepEqual([other?.recoveryMs, other?.givenUp], [null, undefined]);
   });
 
-  it('agrees with a brute-force scan of the history', () => {
-    fc.assert(
+  it('agrees with a brute-force scan of the history', async () => {
+    await fc.assert(
       fc.property(anyHistory, anyFault, (lines, fault) => {
         const attempts = [...attemptsOf(lines)];
         const [found] = faultFigures(attemptsOf(lines), [fault]);
@@ -427,8 +427,8 @@ describe('metrics: throughput', () => {
     assert.throws(() => throughput(attemptsOf([]), 0), RangeError);
   });
 
-  it('counts every completion once', () => {
-    fc.assert(
+  it('counts every completion once', async () => {
+    await fc.assert(
       fc.property(anyHistory, fc.integer({ min: 1, max: 500 }), (lines, binMs) => {
         const bins = throughput(attemptsOf(lines), binMs);
         for (const type of ['ok', 'fail', 'info'] as const) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { permutationTest } from '#packages/core/metrics/permutation';
 import { fraction, stream } from '#packages/core/random/random';
 
@@ -36,8 +36,8 @@ const anyMetrics = fc.array(
 );
 
 describe('metrics: permutation test', () => {
-  it('agrees with the p-value from enumerating every relabelling', () => {
-    fc.assert(
+  it('agrees with the p-value from enumerating every relabelling', async () => {
+    await fc.assert(
       fc.property(anyMetrics, (all) => {
         const own = [0, 1, 2, 3];
         const largest = combinations(8, 4).map((one) =>

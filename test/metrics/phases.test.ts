@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { attemptsOf } from '#packages/core/metrics/attempts';
 import { quorumLosses } from '#packages/core/metrics/connectivity';
 import { episodesOf, faultFreeEpisode } from '#packages/core/metrics/episodes';
@@ -117,13 +117,13 @@ describe('downtime by phase', () => {
     assert.equal(phasesOf({ campaigns: [] }), undefined);
   });
 
-  it('adds up to the downtime of any span', () => {
+  it('adds up to the downtime of any span', async () => {
     const times = fc
       .array(fc.nat(6000), { minLength: 1, maxLength: 8 })
       .map((all) => all.sort((a, b) => a - b));
     const losses = times.map((all) => [[all[0], all.at(-1)]]);
     const events = fc.record({ leaders: times, campaigns: times, commits: times, losses });
-    fc.assert(
+    await fc.assert(
       fc.property(anyHistory, events, fc.nat(3000), fc.nat(6000), (history, all, from, length) => {
         const span = { fromNs: from * ms, toNs: (from + length) * ms };
         const own = attemptsOf(history).outages();

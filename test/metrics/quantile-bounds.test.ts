@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { boundRisk, estimateQuantile, minSamplesFor } from '#packages/core/metrics/quantile-bounds';
 
 /** The binomial CDF, by dynamic programming. */
@@ -15,9 +15,9 @@ function binomialCdf(k: number, n: number, q: number): number {
 }
 
 describe('metrics: confidence intervals of quantiles', () => {
-  it('are the narrowest that the confidence level allows', () => {
+  it('are the narrowest that the confidence level allows', async () => {
     const size = fc.integer({ min: 1, max: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(size, fc.constantFrom(0.1, 0.5, 0.9, 0.99), (n, q) => {
         const ranks = Array.from({ length: n }, (_, i) => i + 1);
         const { from, to } = estimateQuantile(ranks, q);

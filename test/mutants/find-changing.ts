@@ -3,11 +3,11 @@
  * RUNS SEED ALGORITHM` prints the failure as JSON.
  */
 
-import fc from 'fast-check';
 import { type Changing, changingMembers } from '../builtin/consensus/support/changing-members.ts';
+import { runDetailsOf } from '../support/run-details.ts';
 
 const [runs = '200', seed = '1', algorithm = 'raft'] = process.argv.slice(2);
-const outcome = fc.check(changingMembers(algorithm as Changing, new Map()), {
+const outcome = await runDetailsOf(changingMembers(algorithm as Changing, new Map()), {
   numRuns: Number(runs),
   seed: Number(seed),
   endOnFailure: true,

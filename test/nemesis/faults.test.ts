@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { drawnKinds, expandKinds, type Fault, faultLooks, faults, faultsOf } from '#nemesis/index';
 import type { ActiveFault } from '#nemesis/schedule/harm';
 import { targetSchema } from '#nemesis/schedule/schedule';
@@ -47,8 +47,8 @@ describe('faults', () => {
     );
   });
 
-  it('generate schema-valid plans for any cluster size, equally many for every seed', () => {
-    fc.assert(
+  it('generate schema-valid plans for any cluster size, equally many for every seed', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.integer({ min: 1, max: 9 }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Direction,
   directions,
@@ -58,8 +58,8 @@ const anyCluster = (least: number) =>
   );
 
 describe('partition links', () => {
-  it('contain no duplicates, self-loops or unknown nodes', () => {
-    fc.assert(
+  it('contain no duplicates, self-loops or unknown nodes', async () => {
+    await fc.assert(
       fc.property(
         anyCluster(1),
         fc.constantFrom(...shapes),
@@ -85,8 +85,8 @@ describe('partition links', () => {
     );
   });
 
-  it('isolate and each: "in" is the reverse of "out", and "both" is their union', () => {
-    fc.assert(
+  it('isolate and each: "in" is the reverse of "out", and "both" is their union', async () => {
+    await fc.assert(
       fc.property(
         anyCluster(2),
         fc.constantFrom<Shape>('isolate', 'each'),
@@ -103,8 +103,8 @@ describe('partition links', () => {
     );
   });
 
-  it('isolate: the targets and the other nodes form two fully connected components', () => {
-    fc.assert(
+  it('isolate: the targets and the other nodes form two fully connected components', async () => {
+    await fc.assert(
       fc.property(anyCluster(2), ({ nodes, targets, seed }) => {
         fc.pre(targets.length < nodes.length);
         const rest = nodes.filter((node) => !targets.includes(node));
@@ -121,8 +121,8 @@ describe('partition links', () => {
     assert.deepEqual(text(cutOf('isolate', 'out', ['n1'], nodes, 1)), ['n1->n2', 'n1->n3']);
   });
 
-  it('each: isolates every target individually', () => {
-    fc.assert(
+  it('each: isolates every target individually', async () => {
+    await fc.assert(
       fc.property(anyCluster(2), ({ nodes, targets, seed }) => {
         const visible = visibility(nodes, cutOf('each', 'both', targets, nodes, seed));
         for (const node of targets) assert.deepEqual(visible.get(node), [node]);
@@ -130,8 +130,8 @@ describe('partition links', () => {
     );
   });
 
-  it('halves: two groups that differ by at most one node, a single target in the smaller one', () => {
-    fc.assert(
+  it('halves: two groups that differ by at most one node, a single target in the smaller one', async () => {
+    await fc.assert(
       fc.property(anyCluster(2), ({ nodes, targets, seed }) => {
         const one = targets.slice(0, 1);
         const visible = visibility(nodes, cutOf('halves', 'both', one, nodes, seed));
@@ -142,8 +142,8 @@ describe('partition links', () => {
     );
   });
 
-  it('bridge: one target is the only connection between two halves', () => {
-    fc.assert(
+  it('bridge: one target is the only connection between two halves', async () => {
+    await fc.assert(
       fc.property(anyCluster(3), ({ nodes, targets, seed }) => {
         const visible = visibility(nodes, cutOf('bridge', 'both', targets, nodes, seed));
         const middles = nodes.filter((node) => visible.get(node)?.length === nodes.length);
@@ -161,8 +161,8 @@ describe('partition links', () => {
     );
   });
 
-  it('majorities ring: every node sees a different majority', () => {
-    fc.assert(
+  it('majorities ring: every node sees a different majority', async () => {
+    await fc.assert(
       fc.property(
         anyCluster(3),
         fc.constantFrom(...directions),
@@ -187,9 +187,9 @@ describe('partition links', () => {
     );
   });
 
-  it('random halves: sizes differ by at most one, and the target may be in either', () => {
+  it('random halves: sizes differ by at most one, and the target may be in either', async () => {
     const sides = new Set<number>();
-    fc.assert(
+    await fc.assert(
       fc.property(anyCluster(2), ({ nodes, seed }) => {
         const visible = visibility(
           nodes,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ruleNames } from '#checkers/invariants/leads';
 import { causeSteps } from '#reports/run/lead-cause';
 import { withKnown } from '#src/batch/hunt/known/match';
@@ -180,9 +180,9 @@ describe('a lead', () => {
 });
 
 describe('a forced election', () => {
-  it('connects a bare majority, and only through its candidate', () => {
-    const draws = fc.infiniteStream(fc.nat());
-    fc.assert(
+  it('connects a bare majority, and only through its candidate', async () => {
+    const draws = fc.iterator(fc.nat(), { minLength: Infinity });
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), draws, (size, stream) => {
         const nodes = Array.from({ length: size }, (_, i) => `n${i + 1}`);
         const drawn = drawSuccession((bound) => stream.next().value % bound, nodes, ['n2', 'n1']);

@@ -1,7 +1,7 @@
 /** The model of Raft forgets old messages, and still tells a bug from a correct follower. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HeldEntries } from '#checkers/protocol/raft/held-entries';
 import { HighWater } from '#checkers/protocol/raft/progress';
 import { messagesKept } from '#checkers/protocol/raft/state';
@@ -75,7 +75,7 @@ describe('the model of a long run of Raft', () => {
     assert.equal(marks.index, 90);
   });
 
-  it('holds the same entries in ranges as a list of them would', () => {
+  it('holds the same entries in ranges as a list of them would', async () => {
     const entry = fc.tuple(fc.nat(12), fc.nat(2));
     const property = fc.property(fc.array(entry, { maxLength: 40 }), (entries) => {
       const [held, list] = [new HeldEntries(), []];
@@ -90,6 +90,6 @@ describe('the model of a long run of Raft', () => {
         }
       }
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { attemptsOf } from '#packages/core/metrics/attempts';
 import { renderHtml } from '#reports/kit/html';
 import { pack, unpack } from '#reports/kit/pack';
@@ -15,9 +15,9 @@ import { anyHistory } from '../metrics/histories.ts';
 import { syntheticReport, syntheticRun } from './support/synthetic.ts';
 
 describe('reports: data', () => {
-  it('round-trip through packing for any history', () => {
+  it('round-trip through packing for any history', async () => {
     const run = syntheticRun({ seconds: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(anyHistory, fc.array(fc.string({ unit: anyCodePoint })), (history, reasons) => {
         const results = { ...run.results, reasons: reasons.map((text) => text.toWellFormed()) };
         const data = reportData({ ...run, history, results });
@@ -27,7 +27,7 @@ describe('reports: data', () => {
     );
   });
 
-  it('round-trip through packing for any events', () => {
+  it('round-trip through packing for any events', async () => {
     const report = syntheticReport({ seconds: 1 });
     const event = fc.record(
       {
@@ -40,7 +40,7 @@ describe('reports: data', () => {
       },
       { requiredKeys: ['timeMs', 'node', 'kind', 'text'], noNullPrototype: true },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event), (list) => {
         const events = { list, isPartial: false };
         assert.deepEqual(unpack(pack({ ...report, events })).events, events);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { faultWords } from '#reports/trace/fault-words';
 import { hasMessageChain } from '#reports/verdict/message-chain';
 import { algorithmNamed } from '#src/builtin/consensus/algorithms';
@@ -61,8 +61,8 @@ describe('the messages on a timeline', () => {
         node === from && timeMs >= atMs && endMs <= 18 && reaches(to, endMs, messages),
     );
 
-  it('form a chain exactly if a brute-force search finds one', () => {
-    fc.assert(
+  it('form a chain exactly if a brute-force search finds one', async () => {
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 16, size: 'max' }), (messages) => {
         const found = hasMessageChain(
           { node: 'n1', timeMs: 3 },

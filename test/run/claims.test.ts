@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { gapsOfHunt, gapsOfRun, isMissed, sumOfClaims } from '#packages/core/claim';
 import { missed } from '#packages/core/observation';
 import { missingEvidence } from '#reports/hunt/coverage';
@@ -32,12 +32,12 @@ const exitCodeOfPass = (checkers, claims) =>
   outcomeOf({ verdict: { kind: 'passed' }, checkers, findings: [], claims }).exitCode;
 
 describe('claims', () => {
-  it('have the same sum in any order and grouping', () => {
+  it('have the same sum in any order and grouping', async () => {
     const other = fault(missed({ cause: 'another cause', remedy: 'wait' }));
     const lists = fc.array(fc.constantFrom(seen, elsewhere, other, inMemory, skipped), {
       maxLength: 3,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(lists, lists, (a, b) => {
         assert.deepEqual(
           sumOfClaims([...sumOfClaims(b), ...sumOfClaims(a)]),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { openSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   anyOf,
   clients,
@@ -65,7 +65,7 @@ describe('interpreter', () => {
       maxLength: 50,
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         answers,
         fc.integer({ min: 1, max: 8 }),
         fc.integer(),

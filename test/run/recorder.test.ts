@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HarnessFailure } from '#packages/core/errors';
 import { limit, numbered } from '#packages/core/generator/index';
 import { serializeHistory, serializeOperation } from '#packages/core/history/index';
@@ -52,8 +52,8 @@ const anyOperation: fc.Arbitrary<Operation> = fc.record(
 );
 
 describe('the line encoder', () => {
-  it('matches the reference serializer for any value', () => {
-    fc.assert(
+  it('matches the reference serializer for any value', async () => {
+    await fc.assert(
       fc.property(fc.array(anyOperation, { minLength: 1, maxLength: 20 }), (operations) => {
         const encoder = new LineEncoder(64);
         for (const op of operations) encoder.line(op);

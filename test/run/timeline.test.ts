@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RealTimeline } from '#src/run/interpreter/real-timeline';
 import { WakeQueue } from '#src/run/interpreter/wake-queue';
 import type { Wake } from '#src/system-kind/timeline';
 import { VirtualTimeline } from './virtual-timeline.ts';
 
 describe('timers', () => {
-  it('fire in time order, FIFO among ties, unless cancelled', () => {
-    fc.assert(
+  it('fire in time order, FIFO among ties, unless cancelled', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(20), fc.boolean()), { maxLength: 60 }), (timers) => {
         const queue = new WakeQueue();
         const got: number[] = [];

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Unavailable, type Unsynced } from '#nemesis/world/world';
 import { decodeLog, WalCorrupt } from '#src/builtin/node/wal-format';
 import { SimDisk } from '#src/builtin/sim/disk';
@@ -46,8 +46,8 @@ describe('sim: disk', () => {
     assert.equal(afterCrash(disk, 'lost').length, 5);
   });
 
-  it('a torn power loss keeps the synced batches and any prefix of the rest', () => {
-    fc.assert(
+  it('a torn power loss keeps the synced batches and any prefix of the rest', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 0, max: 6 }), (key, synced) => {
         const found = afterCrash(written(6, synced, key), 'torn');
         assert.ok(found.length >= synced);
@@ -129,8 +129,8 @@ describe('sim: disk', () => {
     }
   });
 
-  it('recovery always detects bit rot and misdirected writes', () => {
-    fc.assert(
+  it('recovery always detects bit rot and misdirected writes', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 4 }), fc.boolean(), (seed, sectors, rot) => {
         const disk = written(12, 12);
         disk.crash('kept');

@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Unsynced } from '#nemesis/world/world';
 import { type Files, writeDurably } from '#src/builtin/node/durable-file';
 import { start } from '#src/builtin/node/start';
@@ -106,12 +106,12 @@ describe('sim: folder', () => {
     assert.deepEqual([...found].sort(), ['fresh', 'old']);
   });
 
-  it('crashes at any point of startup never lose the log or reuse an incarnation', () => {
+  it('crashes at any point of startup never lose the log or reuse an incarnation', async () => {
     const cut = fc.record({
       calls: fc.integer({ min: 0, max: 9 }),
       unsynced: fc.constantFrom<Unsynced>('lost', 'torn', 'kept'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.array(cut, { maxLength: 8 }), (key, cuts) => {
         const folder = new SimFolder(key);
         const incarnations: number[] = [];

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Unavailable } from '#nemesis/world/world';
 import { WalCorrupt } from '#src/builtin/node/log-file';
 import { SimDisk } from '#src/builtin/sim/disk';
@@ -42,10 +42,10 @@ function recoveries(disk: Disk, acts: readonly Act[]): unknown[] {
 }
 
 describe('sim: disk in memory', () => {
-  it('agrees with the byte-level disk after crashes and failed fsyncs', () => {
+  it('agrees with the byte-level disk after crashes and failed fsyncs', async () => {
     const act = fc.constantFrom<Act>('write', 'write', 'sync', 'failing-sync', 'kept', 'lost');
     let corrupt = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 25 }), (acts) => {
         const found = recoveries(new MemoryDisk(1), [...acts, 'kept']);
         assert.deepEqual(found, recoveries(new SimDisk(1, true), [...acts, 'kept']));

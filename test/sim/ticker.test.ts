@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { tickMs } from '#src/builtin/node/limits';
 import { Ticker } from '#src/builtin/sim/ticker';
 import { NodeClock } from '#src/sim/clock';
@@ -62,7 +62,7 @@ describe("a node's timer", () => {
       ),
     });
     await fc.assert(
-      fc.asyncProperty(scenario, async (one) => {
+      fc.property(scenario, async (one) => {
         assert.deepEqual(await firingTimes(one, false), await firingTimes(one, true));
       }),
       { numRuns: 60 },

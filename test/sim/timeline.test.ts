@@ -1,7 +1,7 @@
 /** Virtual time: event order, promises and termination. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nodeTurns } from '#src/sim/node-turns';
 import { EventQueue } from '#src/sim/queue';
 import { SimTimeline } from '#src/sim/timeline';
@@ -13,8 +13,8 @@ const pushesAndPops = fc.array(fc.option(fc.nat({ max: 20 }), { freq: 3 }), {
 });
 
 describe('sim: time', () => {
-  it('the queue pops in time order, FIFO among ties', () => {
-    fc.assert(
+  it('the queue pops in time order, FIFO among ties', async () => {
+    await fc.assert(
       fc.property(pushesAndPops, (steps) => {
         const queue = new EventQueue();
         const naive: { at: number; n: number }[] = [];

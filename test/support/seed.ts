@@ -3,7 +3,7 @@
  * changes them, as in the nightly runs.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pinDefaultSeeds, suiteSeed } from './default-seeds.ts';
 import { currentFile } from './worker-title.ts';
 

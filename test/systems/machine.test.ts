@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { BrokenLaw, checkMachine, type StateMachine } from 'dissent/state-machine';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BadInput } from '#packages/core/errors';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -111,7 +111,7 @@ describe('checkMachine', () => {
 describe('the example state machines', () => {
   const name = fc.constantFrom('Ann', 'Zoë', '__proto__', '');
 
-  it('the bank passes checkMachine', () => {
+  it('the bank passes checkMachine', async () => {
     const transfer = fc.record({
       f: fc.constant('transfer' as const),
       from: name,
@@ -119,21 +119,21 @@ describe('the example state machines', () => {
       amount: fc.integer({ min: -1, max: 12 }),
     });
     const queries = [{ f: 'balances', accounts: ['Ann', '', 'x'] }] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(transfer, { maxLength: 30 }), (given) => {
         checkMachine({ create: createBank, commands: given, queries });
       }),
     );
   });
 
-  it('the chat passes checkMachine', () => {
+  it('the chat passes checkMachine', async () => {
     const say = fc.record({
       f: fc.constant('say' as const),
       room: name,
       text: fc.string({ unit: anyCodePoint }),
     });
     const queries = [{ f: 'messages', room: 'Ann', from: 1 }] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(say, { maxLength: 12 }), (given) => {
         checkMachine({ create: createChat, commands: given, queries });
       }),

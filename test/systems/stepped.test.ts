@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { effectsIn, inputText, maxLineLength } from '#src/adapter/stepped/contract';
 import { eventLine } from '#src/adapter/stepped/events';
 import { Exchange } from '#src/adapter/stepped/exchange';
@@ -234,9 +234,9 @@ describe('the bodies and records of a stepped node', () => {
     });
   }
 
-  it('are found in any JSON', () => {
+  it('are found in any JSON', async () => {
     const effect = fc.record({ x: fc.jsonValue(), body: fc.jsonValue(), record: fc.jsonValue() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(effect), fc.constantFrom(0, 1), (effects, indent) => {
         const json = JSON.stringify(effects, undefined, indent);
         const found = payloadTexts(json).map(({ body, record }) =>

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Outcome } from '#packages/core/client/connection';
 import { clients, limit } from '#packages/core/generator/index';
 import { type Answer, imperfect, perfect, simulate } from '#packages/core/generator/simulate';
@@ -29,8 +29,8 @@ const operations = (count: number, options: object, answer: Answer, seed = 1) =>
 };
 
 describe('the register workload', () => {
-  it('writes unique values per key, so that each read identifies its write', () => {
-    fc.assert(
+  it('writes unique values per key, so that each read identifies its write', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 1000 }), (seed) => {
         const written = operations(500, { operationsPerKey: 60 }, imperfect(), seed).flatMap(
           ({ f, key, value }) => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   casRegister,
   check,
@@ -305,14 +305,14 @@ describe('events', () => {
 describe('a verdict does not change', () => {
   const subject = subjects['cas-register'];
 
-  it('with the order in which operations are listed', () => {
+  it('with the order in which operations are listed', async () => {
     const shuffled = subject.histories.chain((history) =>
       fc.tuple(
         fc.constant(history),
         fc.shuffledSubarray(history, { minLength: history.length, maxLength: history.length }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([history, other]) => {
         const { verdict } = check(subject.model, history);
         assert.equal(check(subject.model, other).verdict, verdict);
@@ -321,8 +321,8 @@ describe('a verdict does not change', () => {
     );
   });
 
-  it('when time is rescaled, and stays ok when intervals widen', () => {
-    fc.assert(
+  it('when time is rescaled, and stays ok when intervals widen', async () => {
+    await fc.assert(
       fc.property(subject.histories, fc.nat(3), (history, more) => {
         const { verdict } = check(subject.model, history);
         const stretched = history.map((op) =>
@@ -340,8 +340,8 @@ describe('a verdict does not change', () => {
     );
   });
 
-  it('to illegal when an operation becomes indeterminate, or an indeterminate one is added', () => {
-    fc.assert(
+  it('to illegal when an operation becomes indeterminate, or an indeterminate one is added', async () => {
+    await fc.assert(
       fc.property(subject.histories, fc.nat(5), (history, at) => {
         if (check(subject.model, history).verdict !== 'ok') return;
         const chosen = at % history.length;
@@ -360,9 +360,9 @@ describe('a verdict does not change', () => {
     );
   });
 
-  it('when two histories are merged under different keys', () => {
+  it('when two histories are merged under different keys', async () => {
     const model = keyed(casRegister(0));
-    fc.assert(
+    await fc.assert(
       fc.property(subject.histories, subject.histories, (a, b) => {
         const under = (key: string, history: typeof a) =>
           history.map((op) => ({ ...op, input: { key, input: op.input } }));

@@ -1,7 +1,7 @@
 /** Single steps of the shipped models, and the immutability of their states. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { subject } from '../src/cli/subjects.ts';
 import {
   casRegister,
@@ -16,13 +16,13 @@ import {
 } from '../src/index.ts';
 
 /** Steps from random earlier states, and asserts that no state is mutated. */
-function assertImmutable<State, Input>(
+async function assertImmutable<State, Input>(
   model: Model<State, Input, never>,
   contents: (state: State) => unknown,
   inputs: fc.Arbitrary<Input>,
-): void {
+): Promise<void> {
   const walk = fc.array(fc.tuple(inputs, fc.nat()), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(walk, (steps) => {
       const states: State[] = [model.init()];
       const seen: string[] = [JSON.stringify(contents(model.init()))];
@@ -48,28 +48,28 @@ function assertImmutable<State, Input>(
 const value = fc.nat(3);
 
 describe('models', () => {
-  it('queue states are immutable', () => {
+  it('queue states are immutable', async () => {
     const inputs = fc.oneof(
       value.map((v) => ({ kind: 'enqueue' as const, value: v })),
       fc.constant({ kind: 'dequeue' as const }),
     );
-    assertImmutable(queue<number>([1]), (state) => state.values(), inputs);
+    await assertImmutable(queue<number>([1]), (state) => state.values(), inputs);
   });
 
-  it('stack states are immutable', () => {
+  it('stack states are immutable', async () => {
     const model = stack<number>([1]);
     const inputs = fc.oneof(
       value.map((v) => ({ kind: 'push' as const, value: v })),
       fc.constant({ kind: 'pop' as const }),
     );
-    assertImmutable(model, (state) => model.describeState?.(state), inputs);
+    await assertImmutable(model, (state) => model.describeState?.(state), inputs);
   });
 
-  it('set states are immutable', () => {
+  it('set states are immutable', async () => {
     const inputs = fc
       .tuple(fc.constantFrom('add' as const, 'remove' as const), value)
       .map(([kind, v]) => ({ kind, value: v }));
-    assertImmutable(set<number>([1]), (state) => state.values().sort(), inputs);
+    await assertImmutable(set<number>([1]), (state) => state.values().sort(), inputs);
   });
 
   it('sets of objects compare by contents', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type CasRegisterInput,
   casRegister,
@@ -91,7 +91,7 @@ function plausible(maxLength: number): fc.Arbitrary<History> {
 const model = casRegister(0);
 
 /** Compares the fast paths with the general search, and counts their verdicts. */
-function compare(arbitrary: fc.Arbitrary<History>): Record<string, number> {
+async function compare(arbitrary: fc.Arbitrary<History>): Promise<Record<string, number>> {
   const seen = { ok: 0, illegal: 0, unsuited: 0 };
   const property = fc.property(arbitrary, (history) => {
     const fast = decideRegister(
@@ -106,18 +106,18 @@ function compare(arbitrary: fc.Arbitrary<History>): Record<string, number> {
       assert.equal(fast.blocked, search.blocked(), 'the same first impossible operation');
     }
   });
-  fc.assert(property, { numRuns: runs });
+  await fc.assert(property, { numRuns: runs });
   return seen;
 }
 
 describe('the register fast paths agree with the general search', () => {
-  it('on small histories with many equal timestamps', () => {
-    const seen = compare(histories({ length: 7, values: 5, moments: 10 }));
+  it('on small histories with many equal timestamps', async () => {
+    const seen = await compare(histories({ length: 7, values: 5, moments: 10 }));
     assert.ok(Math.min(...Object.values(seen)) > runs / 500, JSON.stringify(seen));
   });
 
-  it('on longer ones that were linearizable before one read was changed', () => {
-    const seen = compare(plausible(14));
+  it('on longer ones that were linearizable before one read was changed', async () => {
+    const seen = await compare(plausible(14));
     const { ok = 0, illegal = 0 } = seen;
     assert.ok(Math.min(ok, illegal) > runs / 100, JSON.stringify(seen));
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   casRegister,
   check,
@@ -62,7 +62,7 @@ describe('checkInWorkers', function () {
   this.timeout(240_000);
 
   it("returns the same results as check, with the caller's operation objects", async () => {
-    const property = fc.asyncProperty(aHistory, async (history) => {
+    const property = fc.property(aHistory, async (history) => {
       const inWorkers = await checkInWorkers(logs, history, { exhaustive: true, workers: 2 });
       const inProcess = check(log, history, { exhaustive: true });
       const plain = ({ partitions, verdict, steps }: typeof inWorkers) => ({

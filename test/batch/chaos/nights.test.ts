@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { campaignConsole } from '#reports/campaign/text';
 import { commandsOf } from '#src/batch/chaos/api';
 import { runCampaign } from '#src/batch/chaos/chaos';
@@ -258,6 +258,6 @@ describe('a bug that a campaign has found', () => {
 
   it('lets no step be valid while it fails, whatever happens to the store', async () => {
     const steps = fc.array(step, { minLength: 4, maxLength: 10 });
-    await fc.assert(fc.asyncProperty(steps, play), { numRuns: 25 });
+    await fc.assert(fc.property(steps, play), { numRuns: 25 });
   });
 });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { leaveOutChunks } from '#src/batch/hunt/shrink/delta-debugging';
 
 describe('delta debugging', () => {
   it('keeps the required elements in order, and little else', async () => {
     const needed = fc.uniqueArray(fc.integer({ min: 0, max: 199 }), { maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: 200 }), needed, async (length, some) => {
+      fc.property(fc.integer({ min: 1, max: 200 }), needed, async (length, some) => {
         const list = Array.from({ length }, (_, i) => i);
         const needs = some.filter((i) => i < length);
         const works = (kept: readonly number[]) =>

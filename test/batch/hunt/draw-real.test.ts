@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { realStrategy } from '#src/batch/hunt/generate/real';
 
 const subject = {
@@ -14,8 +14,8 @@ const unrequested = new Set(['damage', 'byzantine', 'membership', 'transfer', 'u
 const kindsIn = ({ schedule }) => [...new Set(schedule.map(({ fault }) => fault.kind))];
 
 describe('a generated real-cluster test', () => {
-  it('is deterministic and short, with default faults that heal before the end', () => {
-    fc.assert(
+  it('is deterministic and short, with default faults that heal before the end', async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const spec = realStrategy.generate(subject, seed);
         assert.deepEqual(realStrategy.generate(subject, seed), spec);

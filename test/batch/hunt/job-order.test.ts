@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jobName, jobsOf, seedsOfJob } from '#src/batch/hunt/job-order';
 import { seedsOf } from '#src/batch/run-batch';
 
@@ -23,7 +23,7 @@ describe('the jobs of a hunt', () => {
     assert.equal([...jobsOf({ ...usual, runs: 60_000 })].at(-2).length, 256);
   });
 
-  it('run each seed of the shard once, wherever the hunt is interrupted', () => {
+  it('run each seed of the shard once, wherever the hunt is interrupted', async () => {
     const hunts = fc.record({
       runs: fc.integer({ min: 1, max: 300 }),
       of: fc.integer({ min: 1, max: 3 }),
@@ -42,6 +42,6 @@ describe('the jobs of a hunt', () => {
         all,
       );
     });
-    fc.assert(property, { seed: 135, numRuns: 100 });
+    await fc.assert(property, { seed: 135, numRuns: 100 });
   });
 });

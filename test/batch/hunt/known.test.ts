@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isSameCrash } from '#packages/core/stable-text';
 import { campaignConsole } from '#reports/campaign/text';
 import { entryLines } from '#reports/hunt/entries';
@@ -231,11 +231,11 @@ describe('known failures', () => {
     assert.equal(await near('checker linearizable: lost-write'), undefined);
   });
 
-  it('match patterns as a regular expression does', () => {
+  it('match patterns as a regular expression does', async () => {
     const text = (...units) => fc.string({ unit: fc.constantFrom(...units), maxLength: 5 });
     const agrees = (pattern, one) =>
       fits(pattern, one) === new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(one);
-    fc.assert(fc.property(text('a', 'b', '*'), text('a', 'b'), agrees), { numRuns: 2000 });
+    await fc.assert(fc.property(text('a', 'b', '*'), text('a', 'b'), agrees), { numRuns: 2000 });
   });
 
   it('include every published bug of etcd, NATS and ZooKeeper', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type ScriptedTest, shrink } from '#src/batch/hunt/shrink/shrink';
 
@@ -47,7 +47,7 @@ describe('shrinking a test', () => {
   it('keeps exactly the faults and operations that the failure needs', async () => {
     const ats = fc.uniqueArray(fc.integer({ min: 0, max: 59 }), { maxLength: 5 });
     await fc.assert(
-      fc.asyncProperty(ats, ats, async (faults, operations) => {
+      fc.property(ats, ats, async (faults, operations) => {
         const test = {
           ...base,
           schedule: Array.from({ length: 60 }, (_, at) => fault(at)),

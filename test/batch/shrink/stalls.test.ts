@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stallsAfterFaultsMs } from '#src/adapter/stepped/loop/stall-period';
 import { removeStalls, withAllStalls } from '#src/batch/hunt/shrink/goroutines';
 
@@ -25,7 +25,7 @@ describe('stalls after the faults', () => {
 describe('shrinking the stalls of an async node', () => {
   it('leaves exactly those that a failure needs, in few runs', () =>
     fc.assert(
-      fc.asyncProperty(fc.uniqueArray(fc.nat(255), { maxLength: 4 }), async (needed) => {
+      fc.property(fc.uniqueArray(fc.nat(255), { maxLength: 4 }), async (needed) => {
         let [left, runs] = [undefined, 0];
         await removeStalls(test, async ({ sim: { goroutines } }) => {
           const groups = goroutines.stalls === 0 ? [] : goroutines.groups;

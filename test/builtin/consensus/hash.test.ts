@@ -1,7 +1,7 @@
 /** Trace hashes are those of a value's JSON text, whichever way they are computed. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Executor } from '#src/builtin/consensus/executor';
 import { hashCommand, hashJson, hashText } from '#src/builtin/consensus/hash';
 import type { ReplicaSetup } from '#src/builtin/consensus/replica';
@@ -13,7 +13,7 @@ describe('hashJson', () => {
     assert.equal(hashText('foobar'), 0xbf9cf968);
   });
 
-  it('equals the hash of the JSON text of any value', () => {
+  it('equals the hash of the JSON text of any value', async () => {
     const unit = fc.constantFrom(
       'a',
       '"',
@@ -37,7 +37,7 @@ describe('hashJson', () => {
       withSparseArray: true,
       withTypedArray: false,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.jsonValue(), odd), fc.nat(2 ** 32 - 1), (value, seed) => {
         assert.equal(hashJson(value, seed), ofText(value, seed));
       }),

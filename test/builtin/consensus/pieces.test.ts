@@ -1,7 +1,7 @@
 /** Splitting large values into bounded chunks, and reassembling them. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BrokenInvariant } from '#packages/core/invariant';
 import { Joiner, type Piece, piecesOf } from '#src/builtin/consensus/pieces';
 
@@ -18,8 +18,8 @@ function joined(pieces: Iterable<Piece>): unknown {
 }
 
 describe('chunks of a large value', () => {
-  it('round-trip any JSON value at any chunk size', () => {
-    fc.assert(
+  it('round-trip any JSON value at any chunk size', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.integer({ min: 0, max: 200 }), (value, size) => {
         const expected = JSON.stringify(value);
         assert.equal(JSON.stringify(joined(piecesOf(value, size))), expected);

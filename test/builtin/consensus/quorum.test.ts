@@ -1,7 +1,7 @@
 /** Quorums and configurations against their definition, for all small sets. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { differByOne, nodesOf, sameNodes, votersOf } from '#packages/core/configuration';
 import { Quorum } from '#packages/core/quorum';
 
@@ -11,8 +11,8 @@ const isMajority = (some: readonly string[], of: readonly string[]): boolean =>
   2 * of.filter((node) => some.includes(node)).length > of.length;
 
 describe('quorums', () => {
-  it('are majorities, of both configurations during joint consensus', () => {
-    fc.assert(
+  it('are majorities, of both configurations during joint consensus', async () => {
+    await fc.assert(
       fc.property(nodes, fc.option(nodes, { nil: undefined }), nodes, (members, next, some) => {
         const quorum = new Quorum(next === undefined ? { members } : { members, next });
         const expected =
@@ -22,8 +22,8 @@ describe('quorums', () => {
     );
   });
 
-  it('intersect if their configurations differ by one node', () => {
-    fc.assert(
+  it('intersect if their configurations differ by one node', async () => {
+    await fc.assert(
       fc.property(nodes, nodes, nodes, nodes, (a, b, some, others) => {
         fc.pre(differByOne(a, b) && isMajority(some, a) && isMajority(others, b));
         assert.ok(some.some((node) => others.includes(node)));

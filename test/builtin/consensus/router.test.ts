@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Router } from '#src/builtin/consensus/router';
 
 /**
@@ -16,8 +16,8 @@ const steps = fc.array(
 );
 
 describe('router', () => {
-  it('detects duplicate requests, and treats those below its window as duplicates', () => {
-    fc.assert(
+  it('detects duplicate requests, and treats those below its window as duplicates', async () => {
+    await fc.assert(
       fc.property(steps, (distances) => {
         const router = new Router(1000);
         const seen = new Set<number>();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pathTo } from '#src/builtin/checkers/state-sizes';
 import { defaultLimits, defaultTiming } from '#src/builtin/consensus/algorithm';
 import {
@@ -28,9 +28,9 @@ function transfer(sender: SnapshotSender, gatherer: SnapshotReceiver, from = 'n1
 const large = { list: Array.from({ length: 50 }, (_, i) => `item ${i}`), end: { a: 1 } };
 
 describe('a snapshot in chunks', () => {
-  it('arrives intact despite duplicate chunks and lost acknowledgements', () => {
+  it('arrives intact despite duplicate chunks and lost acknowledgements', async () => {
     const faults = fc.array(fc.constantFrom('ok', 'twice', 'answer lost'), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), faults, (state, schedule) => {
         const value: unknown = JSON.parse(JSON.stringify(state));
         const [sender, gatherer] = [

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Status } from '#src/builtin/consensus/algorithm';
 import type { Replica, ReplicaEffect, ReplicaInput } from '#src/builtin/consensus/replica';
 import { Driver } from '#src/builtin/node/driver';
@@ -59,12 +59,12 @@ function rig(replica: Replica, onSend?: (text: string) => void): Rig {
 }
 
 describe('driver', () => {
-  it('never sends a message before the write it depends on is durable', () => {
+  it('never sends a message before the write it depends on is durable', async () => {
     const effect = fc.record({ persist: fc.boolean(), send: fc.boolean(), back: fc.nat(2) });
     const turns = fc.array(fc.oneof(fc.array(effect, { maxLength: 3 }), fc.constant('disk')), {
       maxLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(turns, (plan) => {
         let sequence = 0;
         let sent = 0;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeFrame, encodeFrames, FrameDecoder, FrameError } from '#src/builtin/node/frames';
 import { maxFrameBytes } from '#src/builtin/node/protocol';
 
@@ -19,9 +19,9 @@ function decodeInPieces(bytes: Buffer, cuts: readonly number[]): unknown[] {
 const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 describe('frames', () => {
-  it('round-trip however the stream is split', () => {
+  it('round-trip however the stream is split', async () => {
     const cuts = fc.array(fc.nat(2000), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.jsonValue()), cuts, (values, at) => {
         const bytes = encodeFrames(values.map((value) => JSON.stringify(value)));
         assert.deepEqual(decodeInPieces(bytes, at), values.map(asJson));
@@ -42,8 +42,8 @@ describe('frames', () => {
     assert.deepEqual(lengths, [4]);
   });
 
-  it('throw only FrameError on arbitrary bytes', () => {
-    fc.assert(
+  it('throw only FrameError on arbitrary bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 64 }), (bytes) => {
         try {
           new FrameDecoder().push(Buffer.from(bytes), () => {});

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Supersedes } from '#src/builtin/consensus/algorithm';
 import { isTooLong } from '#src/builtin/node/compaction';
 import { recoverWal } from '#src/builtin/node/wal-files';
@@ -140,7 +140,7 @@ describe('generations of the log', () => {
     assert.deepEqual([model.acknowledged, model.check()], [10, 10]);
   });
 
-  it('keep acknowledged records under any interleaving of appends, compactions and crashes', () => {
+  it('keep acknowledged records under any interleaving of appends, compactions and crashes', async () => {
     const action = fc.oneof(
       { weight: 6, arbitrary: fc.constant<Action>('step') },
       { weight: 2, arbitrary: fc.constant<Action>('overtake') },
@@ -148,7 +148,7 @@ describe('generations of the log', () => {
       { weight: 3, arbitrary: fc.constant<Action>('flush') },
       { weight: 1, arbitrary: fc.constantFrom<Action>('compacted', 'installed') },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 100 }), (actions) => {
         const model = play(actions);
         model.append();

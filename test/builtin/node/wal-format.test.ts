@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   decodeLog,
   encodeBatch,
@@ -39,8 +39,8 @@ const sample: Batches = [
 ];
 
 describe('write-ahead log format', () => {
-  it('round-trips any batches', () => {
-    fc.assert(
+  it('round-trips any batches', async () => {
+    await fc.assert(
       fc.property(anyBatches, (batches) => {
         const log = logOf(batches);
         const decoded = decodeLog(log);
@@ -78,8 +78,8 @@ describe('write-ahead log format', () => {
     }
   });
 
-  it('recovers the complete batches after truncation at any offset', () => {
-    fc.assert(
+  it('recovers the complete batches after truncation at any offset', async () => {
+    await fc.assert(
       fc.property(anyBatches, (batches) => {
         const log = logOf(batches);
         const boundaries = ends(batches);
@@ -119,9 +119,9 @@ describe('write-ahead log format', () => {
     }
   });
 
-  it('never returns an unwritten record after random corruption', () => {
+  it('never returns an unwritten record after random corruption', async () => {
     const overwrite = fc.record({ at: fc.nat(400), bytes: fc.uint8Array({ maxLength: 40 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(anyBatches, fc.array(overwrite, { maxLength: 3 }), (batches, damage) => {
         const log = logOf(batches);
         for (const { at, bytes } of damage) Buffer.from(bytes).copy(log, at % log.length);

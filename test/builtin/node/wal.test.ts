@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogBounds } from '#src/builtin/node/compaction';
 import { recoverWal } from '#src/builtin/node/wal-files';
 import { decodeLog, fileHeaderBytes } from '#src/builtin/node/wal-format';
@@ -49,9 +49,9 @@ describe('write-ahead log', () => {
     assert.deepEqual(counters, { fsyncs: 3, bytesPersisted: end - fileHeaderBytes });
   });
 
-  it('acknowledges only records that would survive a power loss', () => {
+  it('acknowledges only records that would survive a power loss', async () => {
     const action = fc.constantFrom('append', 'flush', 'step', 'overtake');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const { disk, wal, durable } = fixture();
         let sequence = 0;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { causal } from '#checkers/causal/causal';
 import type { Checker, CheckResult } from '#checkers/checker';
 import { longFork } from '#checkers/long-fork';
@@ -19,9 +19,9 @@ interface Tally {
 }
 
 /** Runs `compareOne` on many seeds. fast-check prints the seed of a disagreement. */
-function compare(compareOne: (random: Random, tally: Tally) => void): void {
+async function compare(compareOne: (random: Random, tally: Tally) => void): Promise<void> {
   const tally = { right: 0, wrong: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), (seed) => compareOne(stream(seed, 'agreement'), tally)),
     { numRuns: runs, endOnFailure: true },
   );
@@ -79,8 +79,8 @@ describe('workload checkers against brute-force oracles', function () {
     ['process', sameProcess],
     ['realtime', realtime],
   ] as const) {
-    it(`monotonic agrees with its oracle for order ${order}`, () => {
-      compare((random, tally) => {
+    it(`monotonic agrees with its oracle for order ${order}`, async () => {
+      await compare((random, tally) => {
         const history = overlapping(random, 2 + random.below(5), 1 + random.below(4), () => {
           if (random.below(4) === 0) {
             const key = pick(random, ['x', 'y']);
@@ -102,8 +102,8 @@ describe('workload checkers against brute-force oracles', function () {
     });
   }
 
-  it('long-fork agrees with its oracle', () => {
-    compare((random, tally) => {
+  it('long-fork agrees with its oracle', async () => {
+    await compare((random, tally) => {
       const keys = ['x', 'y', 'z'];
       const reads = 2 + random.below(3);
       const history = overlapping(random, reads + keys.length, 3, (n) => {
@@ -129,8 +129,8 @@ describe('workload checkers against brute-force oracles', function () {
     });
   });
 
-  it('causal agrees with its oracle', () => {
-    compare((random, tally) => {
+  it('causal agrees with its oracle', async () => {
+    await compare((random, tally) => {
       const count = 2 + random.below(5);
       const history = overlapping(random, count, 1 + random.below(3), (n) => {
         const key = pick(random, ['x', 'y']);
@@ -172,8 +172,8 @@ describe('workload checkers against brute-force oracles', function () {
   });
 
   for (const name of ['bank', 'log', 'monotonic', 'causal', 'long-fork']) {
-    it(`${name} accepts every linearizable history`, () => {
-      compare((random, tally) => {
+    it(`${name} accepts every linearizable history`, async () => {
+      await compare((random, tally) => {
         const history = mutatedHistory(name, random);
         const workload = workloadNamed(name, small[name]);
         const isPossible = isLinearizable(history, workload);

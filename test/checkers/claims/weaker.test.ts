@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { accessesOf } from '#checkers/causal/accesses';
 import type { CheckResult } from '#checkers/checker';
 import { linearizable } from '#checkers/linearizable/linearizable';
@@ -82,9 +82,9 @@ function holds(all: readonly Done[], guarantee: string): boolean {
 describe('models weaker than linearizability', function () {
   this.timeout(0);
 
-  it('agree with brute force on small histories', () => {
+  it('agree with brute force on small histories', async () => {
     const tally: Record<string, number> = {};
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const history = draw(stream(seed, 'weaker'));
         const accesses = accessesOf(history, [null]);
@@ -189,7 +189,7 @@ describe('the sequential checker', function () {
   it('agrees with brute force', async () => {
     const verdicts = new Set();
     await fc.assert(
-      fc.asyncProperty(fc.integer(), async (seed) => {
+      fc.property(fc.integer(), async (seed) => {
         const random = stream(seed, 'sequential');
         const history = withTimeouts(random, draw(random));
         const accesses = accessesOf(history, [null]);

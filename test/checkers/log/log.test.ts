@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CheckResult } from '#checkers/checker';
 import { incompleteLogs, type LogOptions, log } from '#checkers/log/log';
 import { withReduction } from '#checkers/reduce';
@@ -175,9 +175,9 @@ const hasCommitOrder = (txns: readonly Txn[], done: readonly number[] = []): boo
   );
 
 describe('log: transactions', () => {
-  it('reports a violation exactly when no commit order explains the polls', () => {
+  it('reports a violation exactly when no commit order explains the polls', async () => {
     const names = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const txns = randomTransactions(stream(seed, 'log'));
         const { valid, anomalies = [] } = check(historyOf(transactionLines(txns)));

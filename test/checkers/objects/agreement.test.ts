@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CheckResult } from '#checkers/checker';
 import type { History } from '#packages/core/history/operation';
 import { stream } from '#packages/core/random/random';
@@ -37,9 +37,9 @@ const formatHistory = (history: History): string =>
     .map(({ type, process, f, value }) => `${type} ${process} ${f} ${JSON.stringify(value)}`)
     .join('\n');
 
-function agree(subject: Subject, oracle: Oracle): void {
+async function agree(subject: Subject, oracle: Oracle): Promise<void> {
   let impossible = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), (seed) => {
       const random = stream(seed, 'objects');
       const history = corrupted(random, simulated(random, subject, small(random)));
@@ -74,18 +74,18 @@ describe('object checkers against brute-force oracles', () => {
     [lockSubject, lockOracle],
     [uniqueIdsSubject, uniqueIdsOracle],
   ] as const) {
-    it(`${subject.name} agrees with its oracle`, function () {
+    it(`${subject.name} agrees with its oracle`, async function () {
       this.timeout(0);
-      agree(subject, oracle);
+      await agree(subject, oracle);
     });
   }
 });
 
 describe('object checkers on histories of a correct store', () => {
   for (const subject of subjects) {
-    it(`${subject.name} never raises a false alarm`, function () {
+    it(`${subject.name} never raises a false alarm`, async function () {
       this.timeout(0);
-      fc.assert(
+      await fc.assert(
         fc.property(fc.integer(), (seed) => {
           const random = stream(seed, 'valid');
           const history = simulated(random, subject, {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CheckResult } from '#checkers/checker';
 import { linearizable } from '#checkers/linearizable/linearizable';
 import type { History } from '#packages/core/history/operation';
@@ -136,9 +136,9 @@ const kinds: readonly Kind[] = [
 describe('linearizability with an unknown initial state or repeated deliveries', function () {
   this.timeout(0);
   for (const { model, draw, isPossible, options } of kinds) {
-    it(`${model} with ${JSON.stringify(options)} agrees with brute force`, () => {
+    it(`${model} with ${JSON.stringify(options)} agrees with brute force`, async () => {
       const tally = { right: 0, wrong: 0 };
-      fc.assert(
+      await fc.assert(
         fc.property(fc.integer(), (seed) => {
           const random = stream(seed, 'beginnings');
           const shape = {

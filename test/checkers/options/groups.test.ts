@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CheckResult } from '#checkers/checker';
 import { log } from '#checkers/log/log';
 import type { History, Operation } from '#packages/core/history/operation';
@@ -162,9 +162,9 @@ const verdictOf = (history: History, options = {}): CheckResult =>
 describe('logs with consumer groups and assigned consumers', function () {
   this.timeout(0);
 
-  it('accepts a correct broker, and detects a message that no consumer received', () => {
+  it('accepts a correct broker, and detects a message that no consumer received', async () => {
     let lost = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const random = stream(seed, 'groups');
         const history = recorded(random, new Broker(random));
@@ -187,9 +187,9 @@ describe('logs with consumer groups and assigned consumers', function () {
     assert.ok(lost > runs / 10, `${lost} of ${runs}`);
   });
 
-  it('accepts pre-existing messages with init or initFromFirstRead', () => {
+  it('accepts pre-existing messages with init or initFromFirstRead', async () => {
     let found = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const random = stream(seed, 'begun');
         const broker = new Broker(random);

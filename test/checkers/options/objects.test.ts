@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bank } from '#checkers/bank/bank';
 import { causal } from '#checkers/causal/causal';
 import type { Checker, CheckResult } from '#checkers/checker';
@@ -444,9 +444,9 @@ const cases: readonly Case[] = [
 describe('checker options against brute-force oracles', function () {
   this.timeout(0);
   for (const { name, checker, draw, isPossible, isQuiet } of cases) {
-    it(name, () => {
+    it(name, async () => {
       const tally = { right: 0, wrong: 0 };
-      fc.assert(
+      await fc.assert(
         fc.property(fc.integer(), (seed) => {
           const random = stream(seed, 'options');
           const shape = {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Checker } from '#checkers/checker';
 import { listAppend } from '#checkers/list-append';
 import { rwRegister } from '#checkers/rw-register';
@@ -68,7 +68,7 @@ function agree(
   begin: (value: unknown) => unknown,
 ): Promise<void> {
   return fc.assert(
-    fc.asyncProperty(fc.integer(), async (seed) => {
+    fc.property(fc.integer(), async (seed) => {
       const random = stream(seed, 'begun');
       const history = smallHistory(random, shape(random), draw(random));
       const later = withInitial(history, begin);

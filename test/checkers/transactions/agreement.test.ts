@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Random, stream } from '#packages/core/random/random';
 import { compare, compareExecutions, type Tally } from './agreement.ts';
 
@@ -6,8 +6,8 @@ import { compare, compareExecutions, type Tally } from './agreement.ts';
 const runs = 1000 * Number(process.env['DISSENT_FUZZ'] ?? 1);
 
 /** Runs `test` on many seeds. fast-check prints the seed of a disagreement. */
-function agree(share: number, test: (random: Random) => void): void {
-  fc.assert(
+async function agree(share: number, test: (random: Random) => void): Promise<void> {
+  await fc.assert(
     fc.property(fc.integer(), (seed) => test(stream(seed, 'agreement'))),
     { numRuns: Math.ceil(runs * share), endOnFailure: true },
   );
@@ -15,16 +15,16 @@ function agree(share: number, test: (random: Random) => void): void {
 
 describe('transaction checkers against the isolation level definitions', () => {
   for (const kind of ['list', 'register'] as const) {
-    it(`${kind}: the checker agrees on every level`, function () {
+    it(`${kind}: the checker agrees on every level`, async function () {
       this.timeout(0);
       const tally: Tally = new Map();
-      agree(1, (random) => compare(random, kind, tally));
+      await agree(1, (random) => compare(random, kind, tally));
       if (runs > 1000) console.log(`      ${JSON.stringify([...tally])}`);
     });
 
-    it(`${kind}: the definitions agree with exhaustive execution`, function () {
+    it(`${kind}: the definitions agree with exhaustive execution`, async function () {
       this.timeout(0);
-      agree(0.2, (random) => compareExecutions(random, kind));
+      await agree(0.2, (random) => compareExecutions(random, kind));
     });
   }
 });

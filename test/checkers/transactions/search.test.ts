@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type CycleName, nameOfCycle, withImplied } from '#checkers/transactions/anomalies';
 import { components } from '#checkers/transactions/components';
 import { dependency, GraphBuilder } from '#checkers/transactions/graph';
@@ -63,8 +63,8 @@ const search = (edges: readonly Edge[]) =>
 describe('cycle search', () => {
   const kinds = [ww, wr, rw, rw, rw, process, realtime];
 
-  it('strongly connected components match mutual reachability', () => {
-    fc.assert(
+  it('strongly connected components match mutual reachability', async () => {
+    await fc.assert(
       fc.property(someEdges(kinds), fc.nat(everything), (edges, allowed) => {
         const own = edges.filter(({ kind }) => (kind & ~allowed) === 0);
         const reach = Array.from({ length: nodes }, (_, n) => new Set([n]));
@@ -84,8 +84,8 @@ describe('cycle search', () => {
     );
   });
 
-  it('reports only existing simple cycles, correctly classified', () => {
-    fc.assert(
+  it('reports only existing simple cycles, correctly classified', async () => {
+    await fc.assert(
       fc.property(someEdges(kinds), (edges) => {
         for (const { name, steps } of search(edges).cycles) {
           for (const [i, { from, to, kind }] of steps.entries()) {
@@ -101,8 +101,8 @@ describe('cycle search', () => {
     );
   });
 
-  it('finds every cycle type, unless a stronger anomaly in the component implies it', () => {
-    fc.assert(
+  it('finds every cycle type, unless a stronger anomaly in the component implies it', async () => {
+    await fc.assert(
       fc.property(someEdges(kinds), (edges) => {
         const { of } = components(graphOf(edges), everything);
         const reported = search(edges).cycles;
@@ -178,9 +178,9 @@ describe('cycle search', () => {
     );
   });
 
-  it('finds the same cycles when virtual nodes replace all-to-all edges', () => {
+  it('finds the same cycles when virtual nodes replace all-to-all edges', async () => {
     const side = fc.uniqueArray(fc.nat(nodes - 1), { maxLength: nodes });
-    fc.assert(
+    await fc.assert(
       fc.property(side, side, someEdges([ww, wr]), (before, after, others) => {
         const pairs = before.flatMap((from) => after.map((to) => ({ from, to, kind: rw })));
         const plain = search([...pairs, ...others]);

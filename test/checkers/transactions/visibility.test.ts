@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { listAppend } from '#checkers/list-append';
 import { withReduction } from '#checkers/reduce';
 import { rwRegister } from '#checkers/rw-register';
@@ -136,11 +136,11 @@ describe('transactions: read atomic and causal consistency', () => {
     });
   }
 
-  it('agrees with saturation, and catches a store that lacks any one guarantee', () => {
+  it('agrees with saturation, and catches a store that lacks any one guarantee', async () => {
     const all = { atomic: true, sessions: true, transitive: true };
     const faults = [undefined, 'atomic', 'sessions', 'transitive'] as const;
     const caught = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const random = stream(seed, 'visibility');
         const fault = pick(random, faults);

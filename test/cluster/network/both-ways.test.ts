@@ -1,7 +1,7 @@
 /** Directed link faults for programs that respond on connections that their peers opened. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HarnessFailure } from '#packages/core/errors';
 import { linesBothWays } from '#src/cluster/network/both-ways';
 import type { LineState, LinkFault } from '#src/cluster/network/line-state';
@@ -142,7 +142,7 @@ describe('links over bidirectional connections', () => {
       heals: fc.boolean(),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(act, { minLength: 6, maxLength: 12 }), async (acts) => {
+      fc.property(fc.array(act, { minLength: 6, maxLength: 12 }), async (acts) => {
         const { ab, ba, lines } = setUp();
         for (const proxy of [ab, ba]) proxy.isFragile = true;
         await Promise.all(

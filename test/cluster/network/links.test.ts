@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CutStyle, Link, LinkQuality } from '#nemesis/world/world';
 import { HarnessFailure } from '#packages/core/errors';
 import { stream } from '#packages/core/random/random';
@@ -170,7 +170,7 @@ describe('links', () => {
       ),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { maxLength: 12 }), async (actions) => {
+      fc.property(fc.array(action, { maxLength: 12 }), async (actions) => {
         const { links, seen } = setUp(...names);
         const wanted = new Map<string, { links: readonly string[]; style: CutStyle }[]>();
         // Start all actions concurrently.
@@ -334,7 +334,7 @@ describe('links', () => {
         what: fc.constantFrom('hold', 'drop', 'refuse', 'latency', 'slices', 'rate', 'heal'),
       });
       await fc.assert(
-        fc.asyncProperty(fc.array(act, { maxLength: 20 }), async (acts) => {
+        fc.property(fc.array(act, { maxLength: 20 }), async (acts) => {
           const { links, at } = fragile();
           const one = [link('n1->n2')];
           for (const { owner, what } of acts) {

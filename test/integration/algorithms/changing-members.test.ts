@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { changingMembers } from '../../builtin/consensus/support/changing-members.ts';
 
 const numRuns = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 80);
@@ -21,10 +21,10 @@ for (const algorithm of ['raft', 'paxos', 'omni-paxos'] as const) {
   describe(`${algorithm} under membership changes @nightly`, function () {
     this.timeout(0);
 
-    it('violates no property, and reaches the required coverage points', () => {
+    it('violates no property, and reaches the required coverage points', async () => {
       const totals = new Map<string, number>();
       // No shrinking: it takes minutes, and the seed and path identify the failing plan.
-      fc.assert(changingMembers(algorithm, totals), { numRuns, seed, endOnFailure: true });
+      await fc.assert(changingMembers(algorithm, totals), { numRuns, seed, endOnFailure: true });
       const offered = algorithm === 'omni-paxos' ? ['changed'] : ['changed', 'transferred'];
       for (const point of [...offered, ...coveragePoints[algorithm]]) {
         assert.ok(totals.get(point), `never reached: ${point}`);

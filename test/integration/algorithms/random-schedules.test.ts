@@ -5,12 +5,13 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { algorithmNamed } from '#src/builtin/consensus/algorithms';
 import { asList, Clients } from '../../builtin/consensus/support/clients.ts';
 import { Cluster, calm, testTiming } from '../../builtin/consensus/support/cluster.ts';
 import { faultPhaseMs, type Plan, plans, schedule } from '../../builtin/consensus/support/plan.ts';
 import { Watch } from '../../builtin/consensus/support/watch.ts';
+import { runDetailsOf } from '../../support/run-details.ts';
 
 const numRuns = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 40);
 const seed = Number(process.env['DISSENT_CONSENSUS_SEED'] ?? 20261);
@@ -97,17 +98,17 @@ for (const subject of subjects) {
   describe(`${algorithm} under random schedules`, function () {
     this.timeout(0);
 
-    it('is safe and live, and reaches the required coverage points', () => {
+    it('is safe and live, and reaches the required coverage points', async () => {
       const totals = new Map<string, number>();
-      fc.assert(
+      await fc.assert(
         fc.property(plans, (plan) => play(subject, plan, {}, totals)),
         { numRuns: Math.ceil(share * numRuns), seed },
       );
       for (const corner of corners) assert.ok(totals.has(corner), `never reached: ${corner}`);
     });
 
-    it('fails these checks with the stale reads of local-leader', () => {
-      const outcome = fc.check(
+    it('fails these checks with the stale reads of local-leader', async () => {
+      const outcome = await runDetailsOf(
         fc.property(plans, (plan) => play(subject, plan, { reads: 'local-leader' }, new Map())),
         { numRuns: 200, seed, endOnFailure: true },
       );
@@ -117,9 +118,9 @@ for (const subject of subjects) {
 
     if (switches.length === 0) return;
 
-    it(`stays safe and live without ${switches.join(' and without ')}`, () => {
+    it(`stays safe and live without ${switches.join(' and without ')}`, async () => {
       const chosen = fc.record(Object.fromEntries(switches.map((name) => [name, fc.boolean()])));
-      fc.assert(
+      await fc.assert(
         fc.property(plans, chosen, (plan, options) => play(subject, plan, options, new Map())),
         { numRuns: Math.ceil(numRuns / 3), seed },
       );

@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expected, type ServerKind } from './differences.ts';
 import {
   type Bench,
@@ -206,7 +206,7 @@ forBothServers('links', (bench) => {
 
   it('lose and reorder nothing while lossless toxics are added, updated and removed', () =>
     fc.assert(
-      fc.asyncProperty(changes(bench.kind), (plan) => losesNothing(bench, plan)),
+      fc.property(changes(bench.kind), (plan) => losesNothing(bench, plan)),
       { numRuns: 2, endOnFailure: true },
     ));
 });

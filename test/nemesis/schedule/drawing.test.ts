@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { faults } from '#nemesis/index';
 import { drawSchedule } from '#nemesis/schedule/drawing';
 import { generateSchedule } from '#nemesis/schedule/generate';
@@ -30,8 +30,8 @@ describe('the text chart of a schedule', () => {
     assert.deepEqual(drawSchedule([], 1000), ['no faults']);
   });
 
-  it('has a uniform, bounded width for any schedule', () => {
-    fc.assert(
+  it('has a uniform, bounded width for any schedule', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.integer({ min: 20, max: 300 }),

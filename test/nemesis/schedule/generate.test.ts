@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { faults } from '#nemesis/index';
 import { generateSchedule } from '#nemesis/schedule/generate';
 import { countedRoles } from '#nemesis/schedule/schedule';
@@ -66,8 +66,8 @@ describe('generated schedules', () => {
     assert.notDeepEqual(generated(7, 30_000), generated(8, 30_000));
   });
 
-  it('include every kind without overlap, respect duration and gap bounds, and end before the run', () => {
-    fc.assert(
+  it('include every kind without overlap, respect duration and gap bounds, and end before the run', async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.integer({ min: 10_000, max: 300_000 }),
@@ -118,8 +118,8 @@ describe('generated schedules', () => {
     assert.ok(fraction > 0.4 && fraction < 0.8, `${fraction}`);
   });
 
-  it('are valid and survive a JSON round trip', () => {
-    fc.assert(
+  it('are valid and survive a JSON round trip', async () => {
+    await fc.assert(
       fc.property(fc.integer(), anyKinds, (seed, kinds) => {
         const schedule = generated(seed, 40_000, kinds);
         const again = validateSchedule(JSON.parse(JSON.stringify(schedule)), { nodes });
@@ -151,9 +151,9 @@ describe('generated schedules of other intensities', () => {
     generateSchedule({ kinds, nodes, durationMs: seconds * 1000, seed, intensity: 'hell' });
   const ends = ({ at, for: length }: { at: number; for: number }) => at + length;
 
-  it('hell includes every kind, overlaps up to three faults and has quiet periods between storms', () => {
+  it('hell includes every kind, overlaps up to three faults and has quiet periods between storms', async () => {
     let overlaps = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 30, max: 200 }), (seed, seconds) => {
         const schedule = storm(seed, seconds, all);
         assert.deepEqual(new Set(schedule.map(({ fault }) => fault.kind)), new Set(all));
@@ -193,8 +193,8 @@ describe('generated schedules of other intensities', () => {
     }
   });
 
-  it('a required target is scheduled first, without changing times or kinds', () => {
-    fc.assert(
+  it('a required target is scheduled first, without changing times or kinds', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.constantFrom('leader', 'follower', 'minority'), (seed, role) => {
         const options = { kinds: ['kill', 'pause'], nodes, durationMs: 12_000, seed };
         const free = generateSchedule(options);
@@ -211,8 +211,8 @@ describe('generated schedules of other intensities', () => {
     );
   });
 
-  it("a fault's plans are sampled without replacement", () => {
-    fc.assert(
+  it("a fault's plans are sampled without replacement", async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.constantFrom('partition', 'slow-link', 'kill'), (seed, kind) => {
         const fault = faults.get(kind);
         const plans = fault?.plans(nodes, stream(1, 'plans')) ?? [];

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Harm, hasQuorum, healthyNodes } from '#nemesis/schedule/harm';
 import { resolveTarget } from '#nemesis/schedule/targets';
 import { majorityOf } from '#packages/core/quorum';
@@ -36,8 +36,8 @@ function largestGroup(nodes: readonly string[], harms: readonly Harm[]): number 
 }
 
 describe('targets under active faults', () => {
-  it('healthyNodes is the largest fully connected group of running nodes', () => {
-    fc.assert(
+  it('healthyNodes is the largest fully connected group of running nodes', async () => {
+    await fc.assert(
       fc.property(anyCluster, ({ nodes, harms }) => {
         const healthy = healthyNodes(nodes, harms);
         assert.equal(healthy.length, largestGroup(nodes, harms));
@@ -46,8 +46,8 @@ describe('targets under active faults', () => {
     );
   });
 
-  it('quorum-safe always preserves quorum, and resolves whenever a node can be spared', () => {
-    fc.assert(
+  it('quorum-safe always preserves quorum, and resolves whenever a node can be spared', async () => {
+    await fc.assert(
       fc.property(anyCluster, ({ nodes, harms, seed }) => {
         const about = { nodes, leaders: [], harms };
         const found = resolveTarget('quorum-safe', about, stream(seed, 'target'));
@@ -60,8 +60,8 @@ describe('targets under active faults', () => {
     );
   });
 
-  it('quorum-losing breaks quorum with as few nodes as possible', () => {
-    fc.assert(
+  it('quorum-losing breaks quorum with as few nodes as possible', async () => {
+    await fc.assert(
       fc.property(anyCluster, ({ nodes, harms, seed }) => {
         const about = { nodes, leaders: [], harms };
         const found = resolveTarget('quorum-losing', about, stream(seed, 'target'));

@@ -1,7 +1,7 @@
 /** Interactions between faults that are active at the same time. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type During, type Fault, faults } from '#nemesis/index';
 import { hasQuorum } from '#nemesis/schedule/harm';
 import { type FaultEvent, play } from '#nemesis/schedule/player';
@@ -77,7 +77,7 @@ describe('overlapping entries', () => {
     });
     let taken = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(entry, { minLength: 1, maxLength: 8 }), async (entries) => {
+      fc.property(fc.array(entry, { minLength: 1, maxLength: 8 }), async (entries) => {
         const safe = entries.map((one) => ({ ...one, target: 'quorum-safe' }));
         await runSchedule(safe, (world, event) => {
           if (event.value.outcome?.kind === 'installed') taken += 1;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { generateSchedule } from '#nemesis/schedule/generate';
 import { type FaultEvent, type FaultRecord, play } from '#nemesis/schedule/player';
 import { type PlannedFault, validateSchedule } from '#nemesis/schedule/validate';
@@ -308,7 +308,7 @@ describe('schedule player', () => {
 
   it('runs any generated schedule deterministically, installing and healing every fault', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer(), async (seed) => {
+      fc.property(fc.integer(), async (seed) => {
         const kinds = ['partition', 'kill', 'pause'];
         const schedule = planned(generateSchedule({ kinds, nodes, durationMs: 30_000, seed }));
         const [one, two] = [setUp(schedule, seed), setUp(schedule, seed)];

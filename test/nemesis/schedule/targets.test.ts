@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { countedRoles, targetSchema } from '#nemesis/schedule/schedule';
 import { resolveTarget } from '#nemesis/schedule/targets';
 import { majorityOf, minorityOf } from '#packages/core/quorum';
@@ -94,8 +94,8 @@ describe('targets', () => {
     assert.equal(resolve('n9').kind, 'skipped');
   });
 
-  it('withLeader includes or excludes the leader without changing the size', () => {
-    fc.assert(
+  it('withLeader includes or excludes the leader without changing the size', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.constantFrom(...countedRoles), (seed, target) => {
         for (const withLeader of [true, false]) {
           const members = { nodes, leaders: ['n3'] };
@@ -111,8 +111,8 @@ describe('targets', () => {
     assert.equal(leaderless.kind, 'resolved');
   });
 
-  it('random targets have the right size, keep member order and are determined by the seed', () => {
-    fc.assert(
+  it('random targets have the right size, keep member order and are determined by the seed', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 3, max: 15 }), (seed, count) => {
         const members = Array.from({ length: count }, (_, i) => `n${i + 1}`);
         const sizes = {

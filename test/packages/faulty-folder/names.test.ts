@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stream } from '#packages/core/random/random';
 import { rootInode } from '#packages/faulty-folder/inodes';
 import { CrashModel } from '#packages/faulty-folder/model/crash-model';
@@ -154,8 +154,8 @@ function runAll(stage: Stage, acts: readonly Act[]): readonly (readonly string[]
 }
 
 describe('directory operations of the FUSE disk', () => {
-  it('are undone back to the last sync by a power loss', () => {
-    fc.assert(
+  it('are undone back to the last sync by a power loss', async () => {
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 30 }), (acts) => {
         withFolder('ext4', (stage) => {
           const trees = runAll(stage, acts);
@@ -169,8 +169,8 @@ describe('directory operations of the FUSE disk', () => {
     );
   });
 
-  it('torn: a prefix of them survives', () => {
-    fc.assert(
+  it('torn: a prefix of them survives', async () => {
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 30 }), fc.integer(), (acts, seed) => {
         withFolder('ext4', (stage) => {
           const trees = runAll(stage, acts);
@@ -182,9 +182,9 @@ describe('directory operations of the FUSE disk', () => {
     );
   });
 
-  it('posix: any subset can be undone, and a synced directory keeps its entries', () => {
+  it('posix: any subset can be undone, and a synced directory keeps its entries', async () => {
     const inRoot = (tree) => tree.filter((path) => !/\/./.test(path));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 40, size: 'max' }), fc.integer(), (acts, seed) => {
         withFolder('posix', (stage) => {
           const isSynced = seed % 2 === 0;

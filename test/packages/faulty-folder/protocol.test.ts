@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { constants } from 'node:os';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Attributes,
   attributesResponse,
@@ -38,7 +38,7 @@ const seen: Attributes = {
 /** Parses directory entries as getdents(2) does. */
 function entriesOf(frame: Buffer): readonly { name: string; type: number; next: number }[] {
   const found = [];
-  for (let at = outHeaderBytes; at < frame.length; ) {
+  for (let at = outHeaderBytes; at < frame.length;) {
     const length = frame.readUInt32LE(at + 16);
     found.push({
       name: frame.toString('utf8', at + 24, at + 24 + length),
@@ -119,20 +119,20 @@ describe('the FUSE protocol', () => {
     assert.throws(() => names(Buffer.from([0xff, 0xfe, 0]), 0, 1), ErrnoError);
   });
 
-  it('paginates a directory listing without gaps or duplicates', () => {
+  it('paginates a directory listing without gaps or duplicates', async () => {
     const entry = fc
       .tuple(
         fc.string({ minLength: 1, maxLength: 40, unit: fc.constantFrom('a', 'ö', '.', '7') }),
         fc.constantFrom(4, 8, 10),
       )
       .map(([name, type]) => ({ name, type }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(entry, { maxLength: 30 }),
         fc.integer({ min: 104, max: 500 }),
         (entries, bytes) => {
           const found: { name: string; type: number }[] = [];
-          for (let from = 0; ; ) {
+          for (let from = 0; ;) {
             const frame = entriesResponse(entries, from, bytes);
             assert.ok(frame.length - outHeaderBytes <= bytes);
             const piece = entriesOf(frame);

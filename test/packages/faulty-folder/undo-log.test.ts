@@ -1,7 +1,7 @@
 /** The undo log, against a copy of every version of the file. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stream } from '#packages/core/random/random';
 import { UndoLog } from '#packages/faulty-folder/model/undo-log';
 import {
@@ -100,8 +100,8 @@ const sectorsOf = (bytes: Buffer, size: number): readonly Buffer[] =>
   );
 
 describe('the undo log of a file', () => {
-  it('restores the synced contents after any writes and truncations', () => {
-    fc.assert(
+  it('restores the synced contents after any writes and truncations', async () => {
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 25 }), (acts) => {
         const { log, contents } = runAll(acts);
         const lost = applied(contents.at(-1) as Buffer, undoAll(log.changes));
@@ -112,8 +112,8 @@ describe('the undo log of a file', () => {
     );
   });
 
-  it('torn: each sector has a version since the sync, and the size is an earlier one or a partial append', () => {
-    fc.assert(
+  it('torn: each sector has a version since the sync, and the size is an earlier one or a partial append', async () => {
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 25 }), fc.integer(), (acts, seed) => {
         const { log, contents } = runAll(acts);
         const steps = undoTorn(log.changes, sectorBytes, stream(seed, 'torn'));

@@ -1,7 +1,7 @@
 /** The arithmetic of clocks in whole nanoseconds. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   atRate,
   fixedRate,
@@ -47,8 +47,8 @@ const changes = fc.array(
 );
 
 describe('piecewise linear clocks', () => {
-  it('agree with a reference clock that is advanced step by step', () => {
-    fc.assert(
+  it('agree with a reference clock that is advanced step by step', async () => {
+    await fc.assert(
       fc.property(times, changes, (startNs, all) => {
         let [nowNs, line, shown, rate] = [startNs, trueClock, startNs, unitRate];
         for (const change of all) {
@@ -71,8 +71,8 @@ describe('piecewise linear clocks', () => {
     );
   });
 
-  it('are continuous at a rate change', () => {
-    fc.assert(
+  it('are continuous at a rate change', async () => {
+    await fc.assert(
       fc.property(lines, times, rates, (line, fromNs, rate) => {
         const changed = atRate(line, fromNs, rate);
         const at = fromNs > line.sinceNs ? fromNs : line.sinceNs;
@@ -87,16 +87,16 @@ describe('piecewise linear clocks', () => {
     );
   });
 
-  it('are monotonic', () => {
-    fc.assert(
+  it('are monotonic', async () => {
+    await fc.assert(
       fc.property(lines, times, fc.bigInt({ min: 0n, max: BigInt(day) }), (line, ns, more) => {
         assert.ok(readingAt(line, ns + more) >= readingAt(line, ns));
       }),
     );
   });
 
-  it('equal real time after a jump is reverted, but not at another rate', () => {
-    fc.assert(
+  it('equal real time after a jump is reverted, but not at another rate', async () => {
+    await fc.assert(
       fc.property(offsets, rates, times, (ns, rate, at) => {
         assert.equal(isTrueClock(jumpedBy(jumpedBy(trueClock, ns), -ns)), true);
         assert.equal(isTrueClock(jumpedBy(trueClock, ns)), ns === 0n);
@@ -105,8 +105,8 @@ describe('piecewise linear clocks', () => {
     );
   });
 
-  it('round rates to the nearest fixed-point value', () => {
-    fc.assert(
+  it('round rates to the nearest fixed-point value', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 0.01, max: 100, noNaN: true }), (rate) => {
         const line = { ...trueClock, rate: fixedRate(rate) };
         assert.ok(Math.abs(rateOf(line) - rate) <= 2 ** -33);
@@ -119,8 +119,8 @@ describe('piecewise linear clocks', () => {
 });
 
 describe('the clock state shared with a process', () => {
-  it('round-trips, and an update is invisible until the sequence number changes', () => {
-    fc.assert(
+  it('round-trips, and an update is invisible until the sequence number changes', async () => {
+    await fc.assert(
       fc.property(lines, lines, lines, fc.nat({ max: 700 }), (wall, monotonic, next, count) => {
         const bytes = encodeState({ wall, monotonic });
         assert.deepEqual(decodeState(bytes), { sequence: 0, lines: { wall, monotonic } });

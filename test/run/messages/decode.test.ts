@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { encode } from '@msgpack/msgpack';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { messageReader } from '#reports/trace/message-events';
 import { grpcDecoder } from '#src/adapter/yaml/proto';
 import { LogDecoder } from '#src/run/messages/decode';
@@ -110,13 +110,13 @@ describe('decoding messages', () => {
     await assertDecodes(bytesOf([1], encode({ ...header, Term: 2 })), texts, { received });
   });
 
-  it('finds the end of any MessagePack value', () => {
+  it('finds the end of any MessagePack value', async () => {
     const value = fc.anything({
       withDate: true,
       withTypedArray: true,
       key: fc.constantFrom('a', 'b'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(value, fc.constantFrom(1, 20, 300, 70_000), (one, size) => {
         const bytes = bytesOf(
           encode([one, 'x'.repeat(size), Buffer.alloc(size), Array(size % 999)]),
@@ -156,7 +156,7 @@ describe('decoding messages', () => {
     );
     const tails = fc.array(fc.oneof(fc.nat(1), fc.nat(9), fc.nat(255)), { size: 'medium' });
     await fc.assert(
-      fc.asyncProperty(starts, tails, async (start, tail) => {
+      fc.property(starts, tails, async (start, tail) => {
         const { events } = await decoded(bytesOf(start, tail), { sizes: [9] });
         assert.deepEqual(
           bytesOf(...events.map(({ bytes }) => Buffer.from(bytes, 'base64'))),

@@ -1,7 +1,7 @@
 /** Against the bytes that gob/record.go has written. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeValue } from '#src/run/messages/values';
 import recorded from './gob/recorded.json' with { type: 'json' };
 import { assertReads, bytesOf, decoded, read, u32 } from './support.ts';
@@ -107,9 +107,9 @@ describe('gob', () => {
     assert.deepEqual(read([long], 2 ** 20), [both[0], 'in a message of over 32 MiB']);
   });
 
-  it('survives any damage', () => {
+  it('survives any damage', async () => {
     const edits = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom('appends', 'kinds', 'requests'), edits, (name, damage) => {
         const bytes = stream(name);
         for (const [at, byte] of damage) bytes[at % bytes.length] = byte;

@@ -6,7 +6,7 @@ import { duplexPair } from 'node:stream';
 import { connect } from 'node:tls';
 import { constants, createDeflateRaw } from 'node:zlib';
 import { encode } from '@msgpack/msgpack';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { envelopeDecoder } from '#src/adapter/yaml/envelope';
 import { grpcDecoder } from '#src/adapter/yaml/proto';
 import { decoderSession } from '#src/run/messages/decoder-session';
@@ -198,7 +198,7 @@ describe('decoding during a run', () => {
     assert.deepEqual([...values, of('a', false, 1)], [1, 2, 3, 4, 1]);
   });
 
-  it('survives any bytes', () => {
+  it('survives any bytes', async () => {
     const start = fc.constantFrom(
       '',
       preface,
@@ -209,7 +209,7 @@ describe('decoding during a run', () => {
       fc.json(),
       fc.array(fc.oneof(fc.nat(9), fc.nat(255)), { size: 'medium' }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(start, tail, tail, (first, sent, received) => {
         assert.doesNotThrow(() => read([bytesOf(first, sent), received], 9));
       }),

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bank } from '#checkers/index';
 import { parseHistory } from '#packages/core/history/index';
 import { parseExactJson, withoutBigInts } from '#packages/core/large-integers';
@@ -35,7 +35,7 @@ describe('exact values', () => {
     return join(folder, name);
   }
 
-  it('keep all digits of an integer, in the form that an imported history has', () => {
+  it('keep all digits of an integer, in the form that an imported history has', async () => {
     const nearLimit = fc.bigInt(2n ** 53n - 5n, 2n ** 53n + 5n);
     const property = fc.property(fc.oneof(nearLimit, fc.bigInt(-(2n ** 80n), 2n ** 80n)), (n) => {
       const line = `{"type":"invoke","f":"write","process":0,"value":${n}}\n`;
@@ -53,7 +53,7 @@ describe('exact values', () => {
       ];
       for (const one of parsed) assert.equal(one, value);
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
   it('reach commands, requests and rules from a YAML adapter', async () => {

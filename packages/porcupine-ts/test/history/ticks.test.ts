@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkAllowingTies } from '../../src/cli/judge.ts';
 import { subject } from '../../src/cli/subjects.ts';
 import { parseHistory, validateHistory } from '../../src/history/index.ts';
@@ -66,9 +66,9 @@ function linesOf(operations: readonly TimedOperation[]): string {
 }
 
 describe('equal timestamps', () => {
-  it('give the brute-force verdict, or unknown', () => {
+  it('give the brute-force verdict, or unknown', async () => {
     const seen = { true: 0, false: 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(histories, (operations) => {
         const read = parseHistory(linesOf(operations), { format: 'jsonl' });
         validateHistory(read.history, read);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Browser, Page } from 'playwright-core';
 import {
   type CasRegisterInput,
@@ -219,7 +219,7 @@ describe('visualize', () => {
     assert.deepEqual([...layout(part, 'order').laneOf], [3, 4, 5, 6, 7, 8, 9, 1, 2, 0]);
   });
 
-  it('encodes numeric columns losslessly and compactly', () => {
+  it('encodes numeric columns losslessly and compactly', async () => {
     const aNumber = fc.oneof(
       fc.integer({ min: -5, max: 5 }),
       fc.maxSafeInteger(),
@@ -236,7 +236,7 @@ describe('visualize', () => {
       const column = encode(values);
       assert.deepEqual(decode(column), values);
     });
-    fc.assert(roundTrip, { numRuns: 2000 });
+    await fc.assert(roundTrip, { numRuns: 2000 });
     const repeated = encode(Array.from({ length: 1000 }, (_, i) => 5e6 + (i >> 1)));
     assert.ok(JSON.stringify(repeated).length < 1100);
   });
@@ -249,7 +249,7 @@ describe('visualize', () => {
     assert.ok((bytes(history) - bytes([])) / history.length < 15);
   });
 
-  it('places linearization points in order, each within its interval', () => {
+  it('places linearization points in order, each within its interval', async () => {
     const anything: Model<number, string, string> = { init: () => 0, step: () => 0 };
     const property = fc.property(fc.array(anInterval, { maxLength: 25 }), (intervals) => {
       const history = intervals.map(({ client, call, length }): Operation<string, string> => {
@@ -277,7 +277,7 @@ describe('visualize', () => {
         }
       }
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 });
 

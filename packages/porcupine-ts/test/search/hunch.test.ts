@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { check, illegal, type Model, type Operation } from '../../src/index.ts';
 import { HintInference } from '../../src/search/hint-inference.ts';
 import { Portfolio } from '../../src/search/portfolio.ts';
@@ -159,9 +159,9 @@ describe('the speculative search', function () {
     });
   }
 
-  it('changes no verdict when the inferred hints are wrong', () => {
+  it('changes no verdict when the inferred hints are wrong', async () => {
     const counts = { ok: 0, illegal: 0, speculationWon: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 2 ** 30 }),
         fc.integer({ min: 0, max: 4 }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonical } from '../../src/canonical.ts';
 import { StructuralIds } from '../../src/search/numbers.ts';
 
@@ -20,10 +20,10 @@ const values = fc.letrec((tie) => ({
 })).value;
 
 describe('structural ids', () => {
-  it('are equal only for equal values', () => {
+  it('are equal only for equal values', async () => {
     const ids = new StructuralIds(noDeadline, 8);
     const known = new Map<number, string>();
-    fc.assert(
+    await fc.assert(
       fc.property(values, (value) => {
         const text = canonical(value);
         const number = ids.of(value);
@@ -35,8 +35,8 @@ describe('structural ids', () => {
     assert.ok(known.size > 1000, `${known.size}`);
   });
 
-  it('are equal for copies', () => {
-    fc.assert(
+  it('are equal for copies', async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         const ids = new StructuralIds(noDeadline, 8);
         ids.of('something else');

@@ -1,6 +1,6 @@
 /** fast-check arbitraries for small histories, with their models. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type CasRegisterInput,
   casRegister,

@@ -11,7 +11,7 @@
  * - Start earlier, and shorten the faults.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { namedNodes } from '#nemesis/schedule/targets';
 import type { ScriptedOperation } from '#packages/core/generator/script';
@@ -160,7 +160,7 @@ class Shrinker {
     // succeed.
     if (this.best.sim?.goroutines?.lines)
       while (await this.#tryInRounds(withHalfOfSites(this.best)));
-    for (let before = Number.POSITIVE_INFINITY; sizeOf(this.best) < before; ) {
+    for (let before = Number.POSITIVE_INFINITY; sizeOf(this.best) < before;) {
       before = sizeOf(this.best);
       await this.#removeFaults();
       await this.#removeOperations();

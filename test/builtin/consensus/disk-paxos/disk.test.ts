@@ -1,7 +1,7 @@
 /** The disk node of Disk Paxos: storage, replies and recovery. */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defaultLimits, defaultTiming } from '#src/builtin/consensus/algorithm';
 import { createReplica } from '#src/builtin/consensus/create-replica';
 import type { ReplicaEffect } from '#src/builtin/consensus/replica';
@@ -76,12 +76,12 @@ describe('a disk of Disk Paxos', () => {
     assert.match(String(reply.response.detail), /n4 is a disk .* ask n1, n2/);
   });
 
-  it('recovers the same blocks from a compacted log', () => {
+  it('recovers the same blocks from a compacted log', async () => {
     const record = fc.record({
       owner: fc.constantFrom('n1', 'n2'),
       slots: fc.array(fc.integer({ min: 1, max: 9 }), { maxLength: 4 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(record), fc.integer({ min: 1, max: 5 }), (writes, blocksMax) => {
         const records = writes.map(
           ({ owner, slots }, i): DiskPaxosRecord<string> => ({

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createInvariants, type Traced } from '#src/builtin/consensus/invariants/index';
 import { members, recordedTrace } from './support/recorded.ts';
 
@@ -106,13 +106,13 @@ for (const algorithm of ['raft', 'paxos'] as const) {
     });
 
     for (const [what, corrupt] of Object.entries({ ...corruptions[algorithm], ...common })) {
-      it(`is detected: ${what}`, () => {
+      it(`is detected: ${what}`, async () => {
         const candidates = traces.flatMap((trace) =>
           trace.flatMap((event, at) => (corrupt(event) === undefined ? [] : [{ trace, at }])),
         );
         assert.ok(candidates.length > 0);
         let harmless = 0;
-        fc.assert(
+        await fc.assert(
           fc.property(fc.nat(), (draw) => {
             const { trace, at } = candidates[draw % candidates.length] as (typeof candidates)[0];
             const changed = corrupt(trace[at] as Traced);

@@ -5,7 +5,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { calm } from '../support/cluster.ts';
 import { DecreeCluster } from '../support/single-decree-cluster.ts';
 
@@ -37,7 +37,7 @@ const plans = fc.record({
 describe('single-decree under random schedules', function () {
   this.timeout(0);
 
-  it('agrees on a proposed value, and every proposer learns it once the faults stop', () => {
+  it('agrees on a proposed value, and every proposer learns it once the faults stop', async () => {
     const reached = new Map<string, number>();
     const property = fc.property(plans, (plan) => {
       const cluster = new DecreeCluster(plan);
@@ -60,7 +60,7 @@ describe('single-decree under random schedules', function () {
       }
       for (const [ev, count] of cluster.events) reached.set(ev, (reached.get(ev) ?? 0) + count);
     });
-    fc.assert(property, { numRuns, seed });
+    await fc.assert(property, { numRuns, seed });
     for (const point of [
       'decreeRefused',
       'decreeOvertaken',

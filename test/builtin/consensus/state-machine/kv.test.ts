@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Command, errorCodes, type Query } from '#packages/core/kv/command';
 import { equalJson } from '#packages/core/kv/json';
 import { createKv } from '#packages/core/kv/kv';
@@ -195,8 +195,8 @@ describe('key-value store', () => {
     }),
   );
 
-  it('is deterministic, and a JSON snapshot captures its whole state', () => {
-    fc.assert(
+  it('is deterministic, and a JSON snapshot captures its whole state', async () => {
+    await fc.assert(
       fc.property(fc.array(commands), fc.array(commands), (first, then) => {
         const one = createKv();
         const two = createKv();
@@ -209,8 +209,8 @@ describe('key-value store', () => {
     );
   });
 
-  it('equalJson is symmetric, and agrees with a JSON round trip', () => {
-    fc.assert(
+  it('equalJson is symmetric, and agrees with a JSON round trip', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (a, b) => {
         const again: unknown = JSON.parse(JSON.stringify(a));
         assert.ok(equalJson(again, JSON.parse(JSON.stringify(a))));

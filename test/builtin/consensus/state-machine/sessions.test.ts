@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Command } from '#packages/core/kv/command';
 import { createKv } from '#packages/core/kv/kv';
 import { withSessions } from '#src/builtin/consensus/state-machine/sessions';
@@ -82,7 +82,7 @@ describe('client sessions', () => {
     );
   });
 
-  it('a snapshot holds the sessions, their cached responses and their LRU order', () => {
+  it('a snapshot holds the sessions, their cached responses and their LRU order', async () => {
     const session = fc.integer({ min: 1, max: 6 });
     const sequence = fc.integer({ min: 1, max: 4 });
     const steps = fc.array(
@@ -91,7 +91,7 @@ describe('client sessions', () => {
         fc.tuple(session, sequence).map(([s, n]) => add(s, n)),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(steps, steps, (first, then) => {
         const one = withSessions(createKv(), 3);
         const two = withSessions(createKv(), 3);

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Limits } from '#src/builtin/consensus/algorithm';
 import { safeSizes } from '#src/builtin/consensus/flexible-quorums';
 import { asList, Clients } from './clients.ts';

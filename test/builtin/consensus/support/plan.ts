@@ -1,6 +1,6 @@
 /** Fault plans as values that fast-check can generate and shrink. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defaultLimits, type Limits } from '#src/builtin/consensus/algorithm';
 import type { Cluster, Weather } from './cluster.ts';
 
