@@ -1,7 +1,7 @@
 /** Generates `docs/api.md` from the exports of each entry point. */
 
 import { readFileSync } from 'node:fs';
-import { type Symbol as Export, SymbolFlags } from 'typescript/unstable/sync';
+import { type Symbol as Export, SymbolFlags } from 'typescript/sync';
 import { code, table } from './markdown.ts';
 import { commentOf, exportsOf, project, usageOf } from './project.ts';
 

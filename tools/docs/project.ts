@@ -12,14 +12,15 @@ import {
   SymbolFlags,
   type Type,
   type TypeReference,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 
 let opened: { readonly api: API; readonly project: Project } | undefined;
 
 export function project(): Project {
   if (opened !== undefined) return opened.project;
   const api = new API({ cwd: process.cwd() });
-  const [first] = api.updateSnapshot({ openProject: resolve('tsconfig.build.json') }).getProjects();
+  const openProjects = [resolve('tsconfig.build.json')];
+  const [first] = api.createSnapshot({ openProjects }).getProjects();
   if (first === undefined) {
     api.close();
     throw new Error('tsconfig.build.json did not load');

@@ -2,7 +2,7 @@
 // no other errors, and `npm run typecheck` has checked the sources that those files import.
 import { globSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { API } from 'typescript/unstable/sync';
+import { API } from 'typescript/sync';
 
 // The scripts take the codes 1 and 2 for a completed check.
 process.on('uncaughtException', (error) => {
@@ -12,8 +12,8 @@ process.on('uncaughtException', (error) => {
 
 const cwd = resolve(process.argv.at(-1));
 const api = new API({ cwd });
-const openProject = resolve(cwd, 'tsconfig.json');
-const [{ program }] = api.updateSnapshot({ openProject }).getProjects();
+const openProjects = [resolve(cwd, 'tsconfig.json')];
+const [{ program }] = api.createSnapshot({ openProjects }).getProjects();
 for (const name of globSync('*.ts', { cwd })) {
   const file = resolve(cwd, name);
   const source = readFileSync(file, 'utf8');
