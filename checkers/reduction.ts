@@ -121,7 +121,7 @@ class Reduction {
    */
   async shrink([start, proof]: Shown): Promise<Shown> {
     let best: Shown = [start, proof];
-    for (let size = Math.ceil(start.length / 2); size >= 1 && !this.isTimedOut; ) {
+    for (let size = Math.ceil(start.length / 2); size >= 1 && !this.isTimedOut;) {
       const [before] = best;
       for (let end = before.length; end > 0 && !this.isTimedOut; end -= size) {
         const removed = best[0].slice(Math.max(0, end - size), end);

@@ -57,7 +57,7 @@ const repeated =
   ): During =>
   async (clock, signal) => {
     const loops = nodes.map(async (node) => {
-      for (let pauseMs = everyMs; await sleepFor(clock, pauseMs, signal); ) {
+      for (let pauseMs = everyMs; await sleepFor(clock, pauseMs, signal);) {
         const { kind } = await maintenance.run(node, operation, signal);
         if (kind === 'confirmed') counts.completed += 1;
         else if (!signal.aborted) counts.unconfirmed += 1;

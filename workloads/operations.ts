@@ -36,9 +36,7 @@ export type LogMessage = readonly [offset: number, value: Element];
 
 /** `abort` can only end a transaction. */
 export type LogRequest =
-  | readonly [f: 'send', key: string, value: Element]
-  | readonly [f: 'poll']
-  | readonly [f: 'abort'];
+  readonly [f: 'send', key: string, value: Element] | readonly [f: 'poll'] | readonly [f: 'abort'];
 
 export type LogResponse =
   | readonly [f: 'send', key: string, message: LogMessage]

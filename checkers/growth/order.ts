@@ -56,7 +56,7 @@ function addGrowth(
   for (const [number, [, seen]] of [...keys].entries()) {
     const sorted = seen.toSorted(([a], [b]) => a - b);
     let before: number | undefined;
-    for (let i = 0; i < sorted.length; ) {
+    for (let i = 0; i < sorted.length;) {
       const [at] = sorted[i] as readonly [number, number];
       const after: number = graph.addVirtualNode();
       if (before !== undefined) graph.add(before, after, because.pass, number);

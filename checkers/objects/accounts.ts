@@ -132,7 +132,7 @@ function deliveriesAfter({ deliveries, enqueues }: ValueAccount): (position: num
   const freeFrom = (place: number): number => {
     let free = place;
     while (next[free] !== free) free = next[free] as number;
-    for (let at = place; at !== free; ) {
+    for (let at = place; at !== free;) {
       const following = next[at] as number;
       next[at] = free;
       at = following;

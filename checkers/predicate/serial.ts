@@ -168,7 +168,7 @@ export function provesSerializable(
       waiting.push(transaction);
       continue;
     }
-    for (let at = 0; at !== -1; ) {
+    for (let at = 0; at !== -1;) {
       at = waiting.findIndex((one) => table.execute(one));
       if (at !== -1) waiting.splice(at, 1);
     }

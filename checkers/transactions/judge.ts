@@ -139,7 +139,7 @@ function* checkGrowing(
   const wanted =
     all.length >= (options.focusFrom ?? Infinity) ? modelsToDecide(options.models) : undefined;
   let size = affordable < probeFrom ? affordable : Math.ceil(affordable * probeShare);
-  for (let done = -1; size > done; ) {
+  for (let done = -1; size > done;) {
     const startedMs = options.nowMs();
     const cut = size < all.length ? (all[size]?.invoke.index ?? end) : end;
     let best: Checked;

@@ -133,7 +133,7 @@ export class LeastGuesses {
 
   #walk(from: number, to: number): number[] {
     const edges: number[] = [];
-    for (let node = to; node !== from; ) {
+    for (let node = to; node !== from;) {
       const edge = this.#via[node] as number;
       edges.push(edge);
       node = this.#from[edge] as number;

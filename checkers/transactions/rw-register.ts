@@ -97,7 +97,7 @@ function addPairs(
   const sorted = pairs.toSorted(
     (a, b) => a.before - b.before || a.source - b.source || a.worth - b.worth,
   );
-  for (let i = 0; i < sorted.length; ) {
+  for (let i = 0; i < sorted.length;) {
     const { before, source, worth } = sorted[i] as VersionPair;
     const after = new Set<number>();
     for (; i < sorted.length; i += 1) {

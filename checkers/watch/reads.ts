@@ -38,7 +38,7 @@ export class Coverage {
   /** The fewest polls that deliver an interval which is covered. */
   polls(from: number, to: number): readonly (Pair | undefined)[] {
     const polls: (Pair | undefined)[] = [];
-    for (let next = from; next <= to; ) {
+    for (let next = from; next <= to;) {
       const range = this.#ranges[this.#at(next)] as Range;
       polls.push(range.poll.pair, range.poll.previous);
       next = range.to + 1;

@@ -234,7 +234,7 @@ export class Writes {
       .sort((a, b) => endOf(a) - endOf(b));
     let [next, highest]: [number, Write | undefined] = [0, undefined];
     for (const write of this.#all) {
-      for (let one = acknowledged[next]; one && endOf(one) < write.pair.invoke.index; ) {
+      for (let one = acknowledged[next]; one && endOf(one) < write.pair.invoke.index;) {
         if (highest === undefined || Number(one.revision) > Number(highest.revision)) highest = one;
         next += 1;
         one = acknowledged[next];

@@ -93,7 +93,7 @@ class Search {
 
   /** Runs legal reads until none is left. */
   #doReads(): void {
-    for (let again = true; again; ) {
+    for (let again = true; again;) {
       again = false;
       for (let process = 0; process < this.#members.length; process += 1) {
         for (;;) {

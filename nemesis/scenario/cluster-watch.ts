@@ -72,7 +72,7 @@ export async function untilCalm(
   { sinceNs, calmMs, limitMs, limits, accepts }: CalmWait,
 ): Promise<number | undefined> {
   const deadlineNs = sinceNs + limitMs * 1e6;
-  for (let dueNs = sinceNs + calmMs * 1e6; ; ) {
+  for (let dueNs = sinceNs + calmMs * 1e6; ;) {
     await clock.sleepUntil(Math.ceil(Math.min(dueNs, deadlineNs)), signal);
     if (signal.aborted) return undefined;
     const { thresholdMs, rate, needsBaseline } = limits();

@@ -327,7 +327,7 @@ async function resolveWithLeader(
  */
 async function whyRecovering(options: Play, waitMs: number): Promise<string | undefined> {
   const { world, clock, signal, active } = options;
-  for (const deadlineNs = clock.nowNs() + waitMs * 1e6; active.size === 0; ) {
+  for (const deadlineNs = clock.nowNs() + waitMs * 1e6; active.size === 0;) {
     const [node] = (await world.notJoined?.()) ?? [];
     if (node === undefined) break;
     if (clock.nowNs() >= deadlineNs || signal.aborted)

@@ -31,8 +31,7 @@ export type Counts = Readonly<Record<string, number>>;
 
 /** It is stored as JSON. */
 export type Observation =
-  | { readonly kind: 'observed'; readonly counts: Counts }
-  | ({ readonly kind: 'missed' } & Miss);
+  { readonly kind: 'observed'; readonly counts: Counts } | ({ readonly kind: 'missed' } & Miss);
 
 /** The remedy of a check that does not concern a system. */
 export const notApplicable = 'this check does not apply';

@@ -192,7 +192,7 @@ export class Contents {
 const zeros = Buffer.alloc(limits.extentBytes);
 
 function writeAll(fd: number, bytes: Buffer, offset: number): void {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     done += writeSync(fd, bytes, done, bytes.length - done, offset + done);
   }
 }

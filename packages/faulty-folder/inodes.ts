@@ -37,7 +37,7 @@ export class Inodes {
   /** Relative to the root; undefined for an unlinked inode. */
   path(id: number): string | undefined {
     const parts: string[] = [];
-    for (let at = id; at !== rootInode; ) {
+    for (let at = id; at !== rootInode;) {
       const name = this.#byId.get(at)?.names[0];
       if (name === undefined) return undefined;
       parts.push(name.name);

@@ -109,7 +109,7 @@ class Stream {
     const { promise: timeout, resolve } = Promise.withResolvers<undefined>();
     const timer = setTimeout(() => resolve(undefined), pollMs);
     try {
-      for (let count = 0; count < eventsPerPoll; ) {
+      for (let count = 0; count < eventsPerPoll;) {
         const batch = await Promise.race([timeout, this.#next()]);
         if (batch === undefined) break;
         this.#pending = undefined;

@@ -88,7 +88,7 @@ async function play(cluster: SimCluster, count: number): Promise<Replaced> {
   while (written < entriesBefore) await sleep(stepMs);
   const steps: number[] = [];
   const watch = async (ms: number): Promise<void> => {
-    for (const endMs = nowMs() + ms; nowMs() < endMs; ) {
+    for (const endMs = nowMs() + ms; nowMs() < endMs;) {
       const before = written;
       await sleep(stepMs);
       steps.push(written - before);

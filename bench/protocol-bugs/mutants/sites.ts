@@ -4,12 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { type Files, hashOf } from '../build.ts';
 
 export type Operator =
-  | 'drop-statement'
-  | 'drop-jump'
-  | 'drop-sync'
-  | 'force-true'
-  | 'force-false'
-  | 'swap';
+  'drop-statement' | 'drop-jump' | 'drop-sync' | 'force-true' | 'force-false' | 'swap';
 
 export interface Site {
   /** Edits to other functions do not change it. */

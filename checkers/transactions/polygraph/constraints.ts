@@ -118,7 +118,7 @@ export class Constraints {
   concurrentWith(version: Version): Version[] {
     const { siblings, commit } = version;
     const found: Version[] = [];
-    for (let at = 0; at < siblings.length; ) {
+    for (let at = 0; at < siblings.length;) {
       const { chain } = siblings[at] as Version;
       const end = countUpTo(siblings, this.#ends[chain] as number);
       at = Math.max(at, countUpTo(siblings, this.#closure.latest(commit, chain)));

@@ -20,7 +20,7 @@ export function gapsOf(begins: Float64Array, ends: Float64Array): Gaps {
   }
   const maxGap = (first: number, end: number): number => {
     let longest = 0;
-    for (let i = first; i < end; ) {
+    for (let i = first; i < end;) {
       const wholeBlock = i % blockSize === 0 && i + blockSize <= end;
       longest = Math.max(longest, wholeBlock ? (blocks[i / blockSize] as number) : gap(i));
       i += wholeBlock ? blockSize : 1;

@@ -125,7 +125,7 @@ export function trafficOfSamples(samples: readonly SentSample[]): TrafficBin[] {
 
 /** Divides a span at the boundaries of bins. */
 function* binShares({ fromNs, toNs }: Span): Generator<[timeNs: number, share: number]> {
-  for (let timeNs = fromNs; timeNs < toNs; ) {
+  for (let timeNs = fromNs; timeNs < toNs;) {
     const endNs = Math.min(toNs, (Math.floor(timeNs / binNs) + 1) * binNs);
     yield [timeNs, (endNs - timeNs) / (toNs - fromNs)];
     timeNs = endNs;

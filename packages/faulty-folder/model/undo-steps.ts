@@ -91,7 +91,7 @@ export function* blocksOf(
   { offset, length }: Change,
   blockBytes: number,
 ): Generator<readonly [block: number, from: number, until: number]> {
-  for (let from = offset; from < offset + length; ) {
+  for (let from = offset; from < offset + length;) {
     const block = Math.floor(from / blockBytes);
     const until = Math.min((block + 1) * blockBytes, offset + length);
     yield [block, from, until];

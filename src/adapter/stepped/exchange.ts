@@ -115,7 +115,7 @@ export class Exchange {
    * Throws ContractError.
    */
   read(text: string): void {
-    for (let from = 0; from < text.length; ) {
+    for (let from = 0; from < text.length;) {
       const end = text.indexOf('\n', from);
       const line = this.#unfinished + text.slice(from, end < 0 ? undefined : end);
       if (line.length > maxLineLength)

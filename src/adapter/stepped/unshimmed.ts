@@ -92,7 +92,7 @@ export class UnshimmedProcess {
       return { stdout, stderr: String(Buffer.concat(stderr.splice(0))) };
     };
     let unsent = Buffer.from(line);
-    for (let size = 0, printed = 0; ; ) {
+    for (let size = 0, printed = 0; ;) {
       if (unsent.length > 0) unsent = unsent.subarray(attempt(() => writeSync(input, unsent)) ?? 0);
       const count = attempt(() => readSync(output, chunk));
       const text = count ? this.#preamble.strip(this.#decoder.write(chunk.subarray(0, count))) : '';

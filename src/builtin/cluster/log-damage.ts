@@ -49,7 +49,7 @@ export function withTornWrites(
     const outcome = random.below(4);
     const unitBytes = random.below(2) === 0 ? sectorBytes : pageBytes;
     const end = Math.min(position + length, log.length);
-    for (let at = position; at < end; ) {
+    for (let at = position; at < end;) {
       const next = Math.min((Math.floor(at / unitBytes) + 1) * unitBytes, end);
       if (outcome === 1 || (outcome > 1 && random.below(2) === 0)) {
         log.copy(bytes, at, at, next);

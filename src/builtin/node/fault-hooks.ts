@@ -64,8 +64,7 @@ export interface FaultsSeen {
 }
 
 export type ControlResponse =
-  | ({ readonly kind: 'faults' } & FaultsSeen)
-  | ({ readonly kind: 'power-off' } & Unsynced);
+  ({ readonly kind: 'faults' } & FaultsSeen) | ({ readonly kind: 'power-off' } & Unsynced);
 
 const finite = z.number();
 

@@ -208,7 +208,7 @@ export function batchLocations(log: Buffer): readonly BatchLocation[] {
   const places: BatchLocation[] = [];
   try {
     checkFileHeader(log);
-    for (let start = fileHeaderBytes; start < log.length; ) {
+    for (let start = fileHeaderBytes; start < log.length;) {
       const header = readBatchHeader(log, start);
       if (header === undefined) break;
       const batch = readBatch(log, start, places.length + 1);

@@ -239,7 +239,7 @@ export class SimDisk extends MemoryDisk {
  */
 function tearOne(bytes: Buffer, offset: number, image: Buffer, bits: number): void {
   const grain = mix(bits, salts.grain) % 2 === 0 ? sectorBytes : pageBytes;
-  for (let at = offset; at < offset + bytes.length; ) {
+  for (let at = offset; at < offset + bytes.length;) {
     const sector = Math.floor(at / grain);
     const end = Math.min((sector + 1) * grain, offset + bytes.length);
     if (mix(mix(bits, salts.sector), sector) % 2 === 0) {

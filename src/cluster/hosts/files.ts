@@ -15,7 +15,7 @@ export async function collect(rpc: Rpc, root: string, folder: string): Promise<v
     const to = join(folder, path);
     await mkdir(dirname(to), { recursive: true });
     await using file = await open(to, 'w');
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       const chunk = decodeChunk(await rpc('read', join(root, path), from));
       if (chunk.length === 0) break;
       await file.write(chunk);
@@ -34,7 +34,7 @@ async function filesAt(path: string): Promise<readonly string[]> {
 async function send(rpc: Rpc, from: string, to: string): Promise<void> {
   await using file = await open(from);
   const { mode } = await file.stat();
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const { buffer, bytesRead } = await file.read(Buffer.alloc(chunkBytes), 0, chunkBytes, offset);
     // An empty file must be created too.
     if (bytesRead > 0 || offset === 0) {

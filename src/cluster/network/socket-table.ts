@@ -77,7 +77,7 @@ export function socketTable(
 async function listenersOf(path: string): Promise<readonly TcpSocket[]> {
   await using file = await open(path);
   const buffer = Buffer.allocUnsafe(2048);
-  for (let table = ''; ; ) {
+  for (let table = ''; ;) {
     const { bytesRead } = await file.read(buffer);
     table += buffer.toString('latin1', 0, bytesRead);
     const sockets = socketsIn(table);

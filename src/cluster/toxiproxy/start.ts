@@ -22,8 +22,7 @@ import { connectProxies } from './proxies.ts';
 import type { Toxiproxy, ToxiproxyOptions } from './server.ts';
 
 export type Program =
-  | { readonly kind: 'embedded' }
-  | { readonly kind: 'real'; readonly binary: string };
+  { readonly kind: 'embedded' } | { readonly kind: 'real'; readonly binary: string };
 
 /**
  * Upstream Toxiproxy does not notice that its parent has died. This wrapper prints the server's pid

@@ -21,7 +21,7 @@ export function watchLag(nowNs: () => number): () => Measured {
   let dueMs = nowNs() / 1e6 + tickMs;
   function tick(): void {
     const nowMs = nowNs() / 1e6;
-    for (let fromMs = nowMs - dueMs < tickMs ? nowMs : dueMs; fromMs < nowMs; ) {
+    for (let fromMs = nowMs - dueMs < tickMs ? nowMs : dueMs; fromMs < nowMs;) {
       const second = Math.floor(fromMs / 1000);
       const toMs = Math.min(nowMs, 1000 * (second + 1));
       bySecond.set(second, (bySecond.get(second) ?? 0) + Math.round(toMs - fromMs));

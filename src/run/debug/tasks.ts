@@ -19,9 +19,7 @@ export interface DumpTask {
 
 /** What a debugging run does. A survey only records when each process lived. */
 export type DebugTask =
-  | { readonly kind: 'survey' }
-  | DumpTask
-  | ({ readonly kind: 'gdb' } & GdbTarget);
+  { readonly kind: 'survey' } | DumpTask | ({ readonly kind: 'gdb' } & GdbTarget);
 
 /** Returns the time at which the task first acts. It can begin at any earlier checkpoint. */
 export function latestStartNs(task: DebugTask): number {

@@ -32,7 +32,7 @@ async function readLines(
 ): Promise<void> {
   let [head, start, position]: [Buffer, number, number] = [Buffer.alloc(0), 0, 0];
   for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       const end = chunk.indexOf('\n', from);
       const part = chunk.subarray(
         from,

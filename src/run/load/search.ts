@@ -68,7 +68,7 @@ const longSteps = {
  */
 export function* searchSteps(options: SearchOptions): Steps {
   const steps = allSteps(options);
-  for (let next = steps.next(); !next.done; ) {
+  for (let next = steps.next(); !next.done;) {
     const step = yield next.value;
     if (options.endsAtElection && step.elections) return;
     next = steps.next(step);

@@ -69,7 +69,7 @@ const framesMax = 250_000;
  */
 export function readFrames(bytes: Buffer, read: ReadFrame, start = 0): Frame[] {
   const frames: Frame[] = [];
-  for (let at = start; at < bytes.length && frames.length < framesMax; ) {
+  for (let at = start; at < bytes.length && frames.length < framesMax;) {
     const frame = read(bytes, at);
     if (frame === undefined) break;
     frames.push(frame);

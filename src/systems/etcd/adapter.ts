@@ -104,7 +104,7 @@ function connect(address: Address, at: At): Client {
       return (await commit([is], [putting(key, to)])).succeeded === true;
     },
     async update(keys, change) {
-      for (let pairs = await pairsAt(keys); ; ) {
+      for (let pairs = await pairsAt(keys); ;) {
         const changed = change(pairs.map(valueIn));
         if (changed.length === 0) return;
         const same = keys.map((key, i) => ({

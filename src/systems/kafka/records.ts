@@ -119,7 +119,7 @@ export async function fetchAll(
 ): Promise<readonly LogMessage[]> {
   const first = await fetchBatch(cluster, leader, from);
   const batches = [first.messages];
-  for (let { next } = first; next < first.end; ) {
+  for (let { next } = first; next < first.end;) {
     const more = await fetchBatch(cluster, leader, next);
     if (more.next === next) throw new KafkaError('INCOMPLETE', `no record at offset ${next}`);
     batches.push(more.messages);

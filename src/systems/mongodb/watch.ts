@@ -129,7 +129,7 @@ class Feed implements ChangeFeed {
       const first = await send({ aggregate: collection, pipeline, cursor: {} });
       id = first['id'];
       let held: Document[] = [];
-      for (let batch: Document[] = first['firstBatch']; !signal.aborted; ) {
+      for (let batch: Document[] = first['firstBatch']; !signal.aborted;) {
         // A batch may end within a transaction, so its last one waits for a later event or an empty
         // batch.
         const all = [...held, ...batch];

@@ -24,7 +24,7 @@ export function unbatchedReads(manager: JetStreamManager, stream: string) {
    */
   async function register(subject: string, { filter, markedAt }: MarkedRead): Found {
     let last = await manager.direct.getMessage(stream, { last_by_subj: subject });
-    for (let seq = last?.seq ?? 0; seq < markedAt; ) {
+    for (let seq = last?.seq ?? 0; seq < markedAt;) {
       const next = await manager.direct.getMessage(stream, { seq: seq + 1, next_by_subj: filter });
       if (next === null) return undefined;
       if (next.subject === subject) last = next;

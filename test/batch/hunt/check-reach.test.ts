@@ -104,7 +104,7 @@ function checksOf(sample, untested: readonly string[]): Map<string, Reaches> {
 
 /** The first seed of 100 that do not reach the check, if there are such. */
 function gapIn(plans, reaches: Reaches): number | undefined {
-  for (let last = -1; last + window < plans.length; ) {
+  for (let last = -1; last + window < plans.length;) {
     const found = plans.slice(last + 1, last + 1 + window).findLastIndex(reaches);
     if (found < 0) return seeds[last + 1];
     last += found + 1;

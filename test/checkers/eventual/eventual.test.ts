@@ -17,7 +17,7 @@ const read = (node, value, isFinal = true) => call({ process: 9, node, f: 'read'
 
 function randomHistory(random) {
   const [lines, open, values] = [[], new Map(), [null]];
-  for (let left = 1 + random.below(6); left > 0 || open.size > 0; ) {
+  for (let left = 1 + random.below(6); left > 0 || open.size > 0;) {
     const process = random.below(3);
     if (open.has(process)) {
       lines.push({

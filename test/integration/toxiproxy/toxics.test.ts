@@ -200,7 +200,7 @@ async function timesOutOnSilenceOnly(bench: Bench) {
   const { client } = await rig.open();
   // Data every 40 ms for longer than the timeout. A busy machine stretches the pauses, so they are
   // far below it.
-  for (const fromMs = now(); now() - fromMs < 1.3 * timeout; ) {
+  for (const fromMs = now(); now() - fromMs < 1.3 * timeout;) {
     client.send('x');
     await client.staysOpen(40);
   }

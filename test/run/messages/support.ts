@@ -31,7 +31,7 @@ export async function decoded(
     [sent, 'n1', 'n2'],
     [received, 'n2', 'n1'],
   ]) {
-    for (let rest = Buffer.from(stream); rest.length > 0; ) {
+    for (let rest = Buffer.from(stream); rest.length > 0;) {
       const bytes = rest.subarray(0, sizes[events.length % sizes.length]);
       rest = rest.subarray(bytes.length);
       const { write } = capture.add({ from, to }, bytes, capture, from === 'n2');

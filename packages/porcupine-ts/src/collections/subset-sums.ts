@@ -102,7 +102,7 @@ export function* subsetsWithSum(
   const isPruned = (j: number): boolean =>
     needsOptional && j === firstRequired && !isTaken.subarray(0, j).includes(1);
   let steps = 0;
-  for (let j = 0; j >= 0; ) {
+  for (let j = 0; j >= 0;) {
     steps += 1;
     if (steps % stepsPerPause === 0) yield undefined;
     if (isPruned(j) || j === count) {

@@ -40,7 +40,7 @@ const isDigit = (code: number): boolean => code >= 48 && code <= 57;
  * regular expression.
  */
 function hasHugeNumber(text: string): boolean {
-  for (let last = hugeDigits - 1; last < text.length; ) {
+  for (let last = hugeDigits - 1; last < text.length;) {
     let at = last;
     while (last - at < hugeDigits && isDigit(text.charCodeAt(at))) at -= 1;
     if (last - at === hugeDigits) return true;

@@ -8,13 +8,11 @@ import { textHash } from './hash.ts';
 import { same, show } from './values.ts';
 
 export type QueueInput<Value> =
-  | { readonly kind: 'enqueue'; readonly value: Value }
-  | { readonly kind: 'dequeue' };
+  { readonly kind: 'enqueue'; readonly value: Value } | { readonly kind: 'dequeue' };
 
 /** The result of a dequeue or pop. */
 export type TakeOutput<Value> =
-  | { readonly kind: 'value'; readonly value: Value }
-  | { readonly kind: 'empty' };
+  { readonly kind: 'value'; readonly value: Value } | { readonly kind: 'empty' };
 
 /** The base of the rolling hash. It is odd, so it has an inverse modulo 2^32. */
 const base = 0x01000193;

@@ -5,12 +5,10 @@ import { illegal, type Model, type RegisterView } from '../model.ts';
 import { same, show } from './values.ts';
 
 export type RegisterInput<Value> =
-  | { readonly kind: 'read' }
-  | { readonly kind: 'write'; readonly value: Value };
+  { readonly kind: 'read' } | { readonly kind: 'write'; readonly value: Value };
 
 export type CasRegisterInput<Value> =
-  | RegisterInput<Value>
-  | { readonly kind: 'cas'; readonly from: Value; readonly to: Value };
+  RegisterInput<Value> | { readonly kind: 'cas'; readonly from: Value; readonly to: Value };
 
 export type RegisterOutput<Value> =
   | { readonly kind: 'value'; readonly value: Value }

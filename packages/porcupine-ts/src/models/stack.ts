@@ -8,8 +8,7 @@ import { describeTake, type TakeOutput, viewOfTake } from './queue.ts';
 import { same, show } from './values.ts';
 
 export type StackInput<Value> =
-  | { readonly kind: 'push'; readonly value: Value }
-  | { readonly kind: 'pop' };
+  { readonly kind: 'push'; readonly value: Value } | { readonly kind: 'pop' };
 
 /** An immutable stack: its top and the stack below. */
 export interface StackState<Value> {

@@ -197,7 +197,7 @@ export class GrowthLookahead {
       if (this.#isUnsatisfiable(j, w, supply, state)) return true;
     }
     let next = at(this.#nextRead, w.first);
-    for (let left = this.#reads; left > 0 && next < w.count; ) {
+    for (let left = this.#reads; left > 0 && next < w.count;) {
       if (at(w.placed, next) === 0) {
         if (this.#isUnsatisfiable(next, w, supply, state)) return true;
         left -= 1;

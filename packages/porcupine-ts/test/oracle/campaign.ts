@@ -62,7 +62,7 @@ export function shrunk<Input, Output>(
   history: readonly Operation<Input, Output>[],
 ): readonly Operation<Input, Output>[] {
   let kept = history;
-  for (let i = 0; i < kept.length; ) {
+  for (let i = 0; i < kept.length;) {
     const fewer = kept.toSpliced(i, 1);
     if (failureOf(compare, fewer) === undefined) i += 1;
     else {

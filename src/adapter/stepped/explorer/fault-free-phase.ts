@@ -128,7 +128,7 @@ export class FaultFreePhase implements Policy {
 
   *#updateUntilSuccess(): Generator<void, void> {
     const { clients } = this.#state;
-    for (const before = clients.updates; clients.updates === before; ) {
+    for (const before = clients.updates; clients.updates === before;) {
       const n = this.#nextUpdateNumber++;
       this.#queue.invoke(this.#serverFor(n), reservedUpdate(this.#state, n));
       yield;

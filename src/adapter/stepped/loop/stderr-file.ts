@@ -31,7 +31,7 @@ export class StderrFile {
    */
   read(isIdle: boolean): string {
     let text = '';
-    for (let count = chunk.length; count === chunk.length && text.length <= maxLineLength; ) {
+    for (let count = chunk.length; count === chunk.length && text.length <= maxLineLength;) {
       count = readSync(this.fd, chunk, 0, chunk.length, this.#position);
       this.#position += count;
       if (count > 0) text += this.#decoder.write(chunk.subarray(0, count));

@@ -40,7 +40,7 @@ export function oneAfterAnother(
   pauses = { min: 1, max: 2.5 },
 ): Placed[] {
   const placed: Placed[] = [];
-  for (let at = fromMs; at < endMs || placed.length === 0; ) {
+  for (let at = fromMs; at < endMs || placed.length === 0;) {
     const sequence = next(placed.findLast(({ entries }) => entries.length > 0)?.sequence);
     const entries = place(sequence, random, { ...space, anchor: { at, target: 'leader' }, endMs });
     if (space.isAlone) return [{ sequence, entries, fromMs, untilMs: endMs, nextMs: endMs }];

@@ -57,7 +57,7 @@ function partsOfLine(line: string): readonly string[] {
   const [, , quoted] = /^(["'])(.*?)\1(?:\s+#.*)?$/.exec(content) ?? [];
   if (quoted !== undefined) return quoted.split(beforeCondition);
   const parts: string[] = [];
-  for (let rest = content; ; ) {
+  for (let rest = content; ;) {
     const [head = ''] = quotedCondition.exec(rest) ?? [];
     const tail = rest.slice(head.length);
     const separator = beforeCondition.exec(tail);

@@ -19,7 +19,7 @@ export async function leaveOutChunks<T>(
   let kept = [...list];
   const minSize = Math.max(1, Math.floor(list.length / chunksMax));
   for (let size = Math.ceil(list.length / 2); size >= minSize; size = Math.floor(size / 2)) {
-    for (let at = 0; at < kept.length && kept.length > 1; ) {
+    for (let at = 0; at < kept.length && kept.length > 1;) {
       const without = [...kept.slice(0, at), ...kept.slice(at + size)];
       const upcoming: T[][] = [];
       for (let next = at + size; next < kept.length; next += size)

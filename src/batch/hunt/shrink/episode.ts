@@ -184,7 +184,7 @@ async function removeFaults({ smallest, fails }: EpisodeShrinking): Promise<void
   // without it.
   const partitions = faults().filter(({ fault }) => fault.kind === 'partition');
   if (partitions.length > 1) await failsWithout(partitions);
-  for (let before = Infinity; faults().length < before; ) {
+  for (let before = Infinity; faults().length < before;) {
     before = faults().length;
     for (const fault of faults().toReversed()) await failsWithout([fault]);
   }

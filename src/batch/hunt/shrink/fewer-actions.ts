@@ -94,7 +94,7 @@ class Shrinker {
 /** Removes actions until no single one can be removed, or the trials are over. */
 export async function fewerActions(actions: readonly Action[], trials: Trials): Promise<void> {
   const shrinker = new Shrinker(actions, trials);
-  for (let before = Infinity; shrinker.best.length < before && !shrinker.isOver; ) {
+  for (let before = Infinity; shrinker.best.length < before && !shrinker.isOver;) {
     before = shrinker.best.length;
     for (const group of groupsOf(shrinker.best)) await shrinker.remove(group);
     for (let size = shrinker.best.length >> 1; size >= 1; size >>= 1) {

@@ -21,7 +21,7 @@ export async function neededLosses(
   if (await fails(all)) return [];
   let lossy = all;
   // Delivering on one link can make the losses of another irrelevant, so the trials are repeated.
-  for (let before = Infinity; lossy.length < before; ) {
+  for (let before = Infinity; lossy.length < before;) {
     before = lossy.length;
     for (const link of lossy) {
       if (isOver()) return undefined;

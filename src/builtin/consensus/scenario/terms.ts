@@ -123,14 +123,7 @@ export interface Sent {
  * changing `members`, and Byzantine behaviour (`lies`).
  */
 export type Trait =
-  | 'value'
-  | 'requests'
-  | 'log'
-  | 'ballots'
-  | 'votes'
-  | 'views'
-  | 'members'
-  | 'lies';
+  'value' | 'requests' | 'log' | 'ballots' | 'votes' | 'views' | 'members' | 'lies';
 
 export interface ScenarioTerms {
   readonly traits: readonly Trait[];

@@ -105,7 +105,7 @@ export class Checkpoints<Label, Task, Request, Response> {
     this.#start.send({ task, freeBytes: this.#freeBytes });
     tryCall('kill', checkpoint.pid, wakeSignal);
     let hasStarted = false;
-    for (let isOver = false; !isOver; ) {
+    for (let isOver = false; !isOver;) {
       isOver = this.#hasEnded() || this.#isLost(checkpoint);
       for (const report of this.#reports.take()) {
         if (report.kind === 'started') hasStarted = true;

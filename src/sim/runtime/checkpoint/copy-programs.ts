@@ -28,7 +28,7 @@ const chunk = Buffer.alloc(chunkBytes);
 
 function copyContents(from: number, to: number): void {
   for (const [start, end] of dataRanges(descriptorPath(from))) {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const size = readSync(from, chunk, 0, Math.min(chunkBytes, end - at), at);
       at += writeSync(to, chunk, 0, size, at);
     }

@@ -18,7 +18,7 @@ export class Mailbox<Message> {
     const frame = Buffer.concat([Buffer.alloc(headerBytes), serialize(message)]);
     frame.writeUInt32LE(frame.length - headerBytes);
     const { size } = fstatSync(this.#fd);
-    for (let sent = 0; sent < frame.length; ) {
+    for (let sent = 0; sent < frame.length;) {
       sent += writeSync(this.#fd, frame, sent, frame.length - sent, size + sent);
     }
   }

@@ -101,7 +101,7 @@ export class Contents {
   }
 
   #store(offset: number, bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const number = Math.floor((offset + done) / pageBytes);
       const within = offset + done - number * pageBytes;
       const page = this.#pages.get(number) ?? Buffer.alloc(pageBytes);

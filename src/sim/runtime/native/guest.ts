@@ -86,7 +86,7 @@ export class Guest {
     this.idleUntilNs = requests.get(batch.idleUntil);
     this.cpuNs = requests.get(batch.cpuTime);
     tree.clockNs = requests.get(batch.now);
-    for (let at: number = batch.words, end = requests.get(0) / 8; at < end; ) {
+    for (let at: number = batch.words, end = requests.get(0) / 8; at < end;) {
       const next = requests.get(at + request.end);
       const thread = this.threads.get(requests.get(at + request.tid));
       memory.attach(at + request.words, next);

@@ -77,7 +77,7 @@ export function dataRanges(hostPath: string): [start: number, end: number][] {
   const fd = channel.realCall('openat', [AT_FDCWD, pathForShim(hostPath)]);
   if (fd < 0) throw new HarnessFailure(`cannot open ${hostPath}: errno ${-fd}`);
   const ranges: [number, number][] = [];
-  for (let at = channel.realCall('lseek', [fd, 0, SEEK_DATA]); at >= 0; ) {
+  for (let at = channel.realCall('lseek', [fd, 0, SEEK_DATA]); at >= 0;) {
     const end = channel.realCall('lseek', [fd, at, SEEK_HOLE]);
     ranges.push([at, end]);
     at = channel.realCall('lseek', [fd, end, SEEK_DATA]);

@@ -103,7 +103,7 @@ export class ProcessTree {
 
   #step(): void {
     const { waiting } = this;
-    for (let i = 0; i < waiting.length; ) {
+    for (let i = 0; i < waiting.length;) {
       const thread = waiting[i] as Thread;
       if (thread.triedAt === this.changes || !thread.retry()) i += 1;
     }

@@ -38,7 +38,7 @@ function* unwind(
   architecture: Architecture,
 ): Generator<StackFrame> {
   const top = word(goroutine + g.stackHigh);
-  for (let [pc, sp] = [word(goroutine + g.pc), word(goroutine + g.sp)]; sp < top; ) {
+  for (let [pc, sp] = [word(goroutine + g.pc), word(goroutine + g.sp)]; sp < top;) {
     const { frames, frameBytes } = tables.callAt(pc - 1);
     if (frameBytes < 0 || frames[0]?.name === 'runtime.goexit') return;
     yield* frames;

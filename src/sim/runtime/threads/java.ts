@@ -69,7 +69,7 @@ function* compiledFrames(vm: HotSpot, blob: number, pc: number, sp: number) {
   let at = pcs;
   while (at < pcsEnd && vm.int(at, 'PcDesc::_pc_offset') !== original - code) at += vm.at('PcDesc');
   if (at >= pcsEnd) throw new RangeError('not a call site');
-  for (let scope = vm.int(at, 'PcDesc::_scope_decode_offset'); scope !== 0; ) {
+  for (let scope = vm.int(at, 'PcDesc::_scope_decode_offset'); scope !== 0;) {
     const next = memory.stream(scopes + scope);
     scope = vm.unsigned(next);
     const method = memory.word(metadata + 8 * (vm.unsigned(next) - 1));

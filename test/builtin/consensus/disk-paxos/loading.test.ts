@@ -76,7 +76,7 @@ class World {
   }
 
   run(ms: number): void {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs;) {
       this.nowMs += 10;
       this.put({ kind: 'tick', nowMs: this.nowMs });
     }

@@ -152,7 +152,7 @@ export class PaxosWorld {
       node.isIsolated = false;
       this.#start(node);
     }
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs;) {
       this.#tick(2);
       for (let round = 0; round < 3; round += 1) {
         for (const node of this.nodes) while (node.writes.length > 0) this.#sync(node);

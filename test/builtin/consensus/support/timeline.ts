@@ -47,7 +47,7 @@ export class Timeline {
     if (first === undefined || last === undefined) throw new Error('nothing is scheduled');
     if (heap.length === 0) return first;
     heap[0] = last;
-    for (let i = 0; ; ) {
+    for (let i = 0; ;) {
       const left = 2 * i + 1;
       const child = this.#before(left + 1, left) ? left + 1 : left;
       if (!this.#swapIfBefore(child, i)) return first;

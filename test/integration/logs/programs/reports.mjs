@@ -4,4 +4,4 @@ const fail = async () => {
 };
 if (what === 'rejection') void fail();
 if (what === 'handled') fail().catch(console.error);
-if (what === 'memory') for (const all = []; ; ) all.push(Array(1e5).fill(0));
+if (what === 'memory') for (const all = []; ;) all.push(Array(1e5).fill(0));

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 
 const spin = (ms) => {
-  for (const until = Date.now() + ms; Date.now() < until; );
+  for (const until = Date.now() + ms; Date.now() < until;);
 };
 
 for (const read of [() => process.hrtime.bigint(), () => performance.now()]) {

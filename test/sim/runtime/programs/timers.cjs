@@ -43,7 +43,7 @@ async function main() {
     await new Promise((done) => setTimeout(() => done(console.log(storage.getStore())), 1));
   });
   const timer = setTimeout(() => console.log('refreshed', timer.hasRef()), 5).refresh();
-  for (const until = Date.now() + 10; Date.now() < until; );
+  for (const until = Date.now() + 10; Date.now() < until;);
   console.log('spun');
   process.exitCode = 3;
 }

@@ -56,7 +56,7 @@ export function readLong(file: string, minBytes = longBytes): Collected | undefi
   try {
     const buffer = Buffer.allocUnsafe(chunkBytes);
     let rest = 0;
-    for (let read = -1; read !== 0; ) {
+    for (let read = -1; read !== 0;) {
       read = readSync(fd, buffer, rest, chunkBytes - rest, null);
       const bytes = buffer.subarray(0, rest + read);
       const start = reader.read(bytes);

@@ -243,7 +243,7 @@ export function moments(
     latest = Math.max(latest, start[op] ?? 0);
     at[step] = latest;
   }
-  for (let from = 0; from < order.length; ) {
+  for (let from = 0; from < order.length;) {
     const moment = at[from] ?? 0;
     let to = from;
     let room = width;

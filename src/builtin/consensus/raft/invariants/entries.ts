@@ -110,7 +110,7 @@ export function chainSince(tip: Entry, index: number): number {
 
 /** Marks an entry and its prefix as durable on a node. Each entry is visited once per node. */
 export function markDurable(entry: Entry, bit: number): void {
-  for (let at: Entry | undefined = entry; at !== undefined && (at.durable & bit) === 0; ) {
+  for (let at: Entry | undefined = entry; at !== undefined && (at.durable & bit) === 0;) {
     at.durable |= bit;
     at = at.parent;
   }

@@ -36,16 +36,7 @@ export interface FrameRule {
 }
 
 type StatNumber =
-  | 'dev'
-  | 'ino'
-  | 'nlink'
-  | 'mode'
-  | 'uid'
-  | 'gid'
-  | 'rdev'
-  | 'size'
-  | 'blksize'
-  | 'blocks';
+  'dev' | 'ino' | 'nlink' | 'mode' | 'uid' | 'gid' | 'rdev' | 'size' | 'blksize' | 'blocks';
 type Stat = Record<`st_${StatNumber}`, number> & Record<`st_${'a' | 'm' | 'c'}tim`, Buffer>;
 
 export interface Abi {

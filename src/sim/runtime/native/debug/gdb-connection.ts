@@ -69,7 +69,7 @@ export class GdbConnection {
 
   #write(text: string): void {
     const bytes = Buffer.from(text, 'latin1');
-    for (let sent = 0; sent < bytes.length; ) {
+    for (let sent = 0; sent < bytes.length;) {
       const size = this.#transfer(() => writeSync(this.#fd, bytes, sent));
       if (size === 0) return;
       sent += size;

@@ -107,7 +107,7 @@ export class GdbStub {
     this.#isAttached = true;
     this.#selectedTid = stopped.tid;
     // gdb updates its list of threads before each prompt.
-    for (let isInternal = true; ; ) {
+    for (let isInternal = true; ;) {
       const packet = connection.receive();
       if (packet === undefined || packet === 'k') return { kind: 'detach' };
       if (packet === 'bc') return { kind: 'reverse-continue' };

@@ -209,7 +209,7 @@ export class GdbSession implements MomentObserver {
 
   /** Serves gdb if there is a report, and then prepares the guest to run. */
   #proceed(guest: Guest, first: StopReport | undefined): void {
-    for (let report = first; report !== undefined; ) {
+    for (let report = first; report !== undefined;) {
       report = this.#resume(guest, this.#stub.serve(guest, report, this.#time), report);
     }
     const mode: Mode = this.#isRewinding ? { kind: 'detach' } : this.#mode;

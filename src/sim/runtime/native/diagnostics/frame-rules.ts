@@ -33,7 +33,7 @@ export function forEachFrame(elf: ElfFile, visit: (address: number, size: number
   const frames = elf.sections.get('.eh_frame');
   const entries = elf.read(frames);
   const { length, cie_pointer, pc_begin, pc_range } = fdeHeader;
-  for (let at = 0; frames && at + fdeHeader.sizeof <= entries.length; ) {
+  for (let at = 0; frames && at + fdeHeader.sizeof <= entries.length;) {
     const size = length.get(entries, at);
     const address = frames.address + at + pc_begin.offset + pc_begin.get(entries, at);
     if (size > 0 && cie_pointer.get(entries, at) !== 0) visit(address, pc_range.get(entries, at));
@@ -70,7 +70,7 @@ function ruleAt(cie: Cie, instructions: Buffer, target: number): FrameRule {
     if (register === abi.frames.fp) rule.savedFp = place;
     if (register === cie.returnRegister) rule.savedReturn = place ?? abi.frames.atEntry.savedReturn;
   };
-  for (let location = 0; location <= target && reader.at < instructions.length; ) {
+  for (let location = 0; location <= target && reader.at < instructions.length;) {
     const byte = reader.fixed(1);
     const [code, operand] = [byte & 0xc0 || byte, byte & 0x3f];
     if (code === DW_CFA.advance_loc) location += cie.codeAlignment * operand;

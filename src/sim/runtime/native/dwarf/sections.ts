@@ -18,7 +18,7 @@ const gnuHeaderBytes = 12;
 /** Linkers compress in parallel, to several frames. Node stops after the first. */
 function decompressZstd(bytes: Buffer): Buffer {
   const parts: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { buffer, engine } = Object(zlib.zstdDecompressSync(bytes.subarray(at), { info: true }));
     parts.push(buffer);
     at += engine.bytesWritten || bytes.length;

@@ -176,7 +176,7 @@ export class Unit {
 
 export function unitsOf(sections: Sections): readonly Unit[] {
   const units: Unit[] = [];
-  for (let start = 0; start < sections('info').length; ) {
+  for (let start = 0; start < sections('info').length;) {
     const reader = new Reader(sections('info'), start);
     const end = reader.initialLength();
     const version = reader.fixed(2);

@@ -170,7 +170,7 @@ export class Mirror {
     const bytes = contents.slice(offset, length);
     onHost(() => {
       if (contents.size !== this.#size) ftruncateSync(this.#fd, contents.size);
-      for (let done = 0; done < bytes.length; ) {
+      for (let done = 0; done < bytes.length;) {
         done += writeSync(this.#fd, bytes, done, bytes.length - done, offset + done);
       }
     });

@@ -38,7 +38,7 @@ export class GuestMemory implements Memory {
    * there.
    */
   #attachedAt(at: number, size: number): number {
-    for (let index = this.#attachedFrom; index < this.#attachedTo; ) {
+    for (let index = this.#attachedFrom; index < this.#attachedTo;) {
       const offset = at - requests.get(index);
       const length = requests.get(index + 1);
       this.#rangeEnd = 8 * (index + 2) + length;
@@ -72,7 +72,7 @@ export class GuestMemory implements Memory {
 
   stringBytes(at: number, limit = pathMax): Buffer {
     const parts: Buffer[] = [];
-    for (let size = 0; size < limit; ) {
+    for (let size = 0; size < limit;) {
       const restOfPage = pageBytes - ((at + size) & (pageBytes - 1));
       const part = this.#view(at + size, 1, Math.min(restOfPage, limit - size));
       const end = part.indexOf(0);

@@ -140,10 +140,10 @@ export class Channel {
     this.queued.set(0, size);
     this.#words = 1;
     try {
-      for (let sent = 0; sent < size; ) {
+      for (let sent = 0; sent < size;) {
         sent += writeSync(this.#down, this.queued.bytes, sent, size - sent);
       }
-      for (let received = 0; received < 8 || received < into.get(0); ) {
+      for (let received = 0; received < 8 || received < into.get(0);) {
         received += this.#read(into.bytes, received);
       }
     } catch (error) {

@@ -91,7 +91,7 @@ export class FieldDecoder {
   decode(block: Buffer): readonly Field[] {
     this.#block = block;
     const fields: Field[] = [];
-    for (this.#at = 0; this.#at < block.length; ) {
+    for (this.#at = 0; this.#at < block.length;) {
       const first = block.readUInt8(this.#at);
       if (first & 0x80) fields.push(this.#entry(this.#integer(7)));
       else if (first & 0x40) fields.push(this.#indexed(this.#literal(6)));

@@ -81,7 +81,7 @@ abstract class Script {
   apply(name: string, upTo: number, edit: Partial<Extract<Traced, { ev: 'apply' }>> = {}): Traced {
     const node = this.node(name);
     let last: Traced | undefined;
-    for (; node.applied < upTo; ) {
+    for (; node.applied < upTo;) {
       node.applied += 1;
       const index = node.applied;
       const { term, hash } = node.log[index - 1] ?? { term: 0, hash: 0 };

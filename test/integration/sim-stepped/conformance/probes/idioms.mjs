@@ -56,7 +56,7 @@ const idioms = {
   },
   timeOrigin: () => Math.abs(performance.timeOrigin + performance.now() - Date.now()) < 3_600_000,
   async polling() {
-    for (const end = Date.now() + 3; Date.now() < end; ) await immediate();
+    for (const end = Date.now() + 3; Date.now() < end;) await immediate();
     return 'ended';
   },
   async 'AbortSignal.timeout'() {
