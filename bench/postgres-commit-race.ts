@@ -54,7 +54,8 @@ async function race(isPaused: boolean): Promise<string> {
     const seenByT1 = await t1.read('x');
     await t1.write('y');
     await t2.write('x');
-    const resume = isPaused ? await pausedCommit(t2) : void (await t2.send('COMMIT'));
+    const resume = isPaused ? await pausedCommit(t2) : undefined;
+    if (!isPaused) await t2.send('COMMIT');
     const x = await t3.read('x');
     await t1.send('COMMIT');
     await resume?.();

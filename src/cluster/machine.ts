@@ -120,7 +120,9 @@ export const thisMachine = (guardian: Pick<Guardian, 'guard' | 'release'>): Mach
   mainFile: async (name) => fileURLToPath(import.meta.resolve(name)),
   home: async (folder) => folder,
   missing: async () => [],
-  makeFolder: async (folder) => void (await mkdir(folder, { recursive: true })),
+  makeFolder: async (folder) => {
+    await mkdir(folder, { recursive: true });
+  },
   async write(file, text) {
     await mkdir(dirname(file), { recursive: true });
     // Synced, so that a power loss does not remove it from a node's data folder.

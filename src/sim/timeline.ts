@@ -161,6 +161,7 @@ export class SimTimeline {
    * promises.
    */
   push(ns: number, due: Due): void {
+    // biome-ignore lint/complexity/useMathMinMax: `Math.max` would put a NaN into the queue
     this.#queue.push(ns > this.#nowNs ? ns : this.#nowNs, due);
   }
 

@@ -125,7 +125,7 @@ function installFileGuards(): void {
 
 export function installGuards(): void {
   // Node creates these sockets at their first use.
-  void [process.stdout, process.stderr];
+  for (const stream of ['stdout', 'stderr']) Reflect.get(process, stream);
   for (const [what, module, pattern] of guarded) {
     const exports = quietly(module);
     const names = Object.keys(exports).filter((name) => pattern.test(name));

@@ -109,8 +109,9 @@ export class AdapterCluster {
   #startFirst(node: string): Promise<void> {
     const crashing = this.#startCrashes.get(node)?.start(this.node(node));
     return (
-      crashing?.then((call) => void (call && this.#context.onStartCrash?.(node, call))) ??
-      this.node(node).start()
+      crashing?.then((call) => {
+        if (call) this.#context.onStartCrash?.(node, call);
+      }) ?? this.node(node).start()
     );
   }
 

@@ -12,7 +12,7 @@ import { FinalResponseSocket } from './interim-responses.ts';
 import type { Response } from './responses.ts';
 
 // Loads Node's `fetch` first. The package would otherwise install its own dispatcher for it.
-void new Headers();
+new Headers();
 const { Client } = await import('undici');
 
 /** The operation has its own timeout. */

@@ -27,8 +27,12 @@ const lineOver = (
     const { enabled, toxics } = await proxies.get(name);
     return { enabled, toxics };
   },
-  setEnabled: async (enabled) => void (await proxies.setEnabled(name, enabled)),
-  setToxic: async (toxic) => void (await proxies.setToxic(name, toxic)),
+  setEnabled: async (enabled) => {
+    await proxies.setEnabled(name, enabled);
+  },
+  setToxic: async (toxic) => {
+    await proxies.setToxic(name, toxic);
+  },
   removeToxic: (toxic) => proxies.removeToxic(name, toxic),
   // Created disabled, so that no traffic passes before all toxics are in place.
   async renew({ enabled, toxics }) {

@@ -166,7 +166,9 @@ function clientOf(url: string, timeoutMs: number, transport: Fetch | undefined):
   api.post = async <T>(at: string, body?: unknown) => ({
     data: (await send('POST', at, body)).json<T>(),
   });
-  api.delete = async (at) => void (await send('DELETE', at));
+  api.delete = async (at) => {
+    await send('DELETE', at);
+  };
   api.getText = async (at) => (await send('GET', at)).text;
   return client;
 }

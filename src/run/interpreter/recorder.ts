@@ -113,6 +113,7 @@ export class Recorder {
     dueNs?: number,
     rawResponse?: string,
   ): Operation {
+    // biome-ignore lint/complexity/useMathMinMax: `Math.max` would carry a NaN into every later time
     const time = timeNs > this.#lastNs ? timeNs : this.#lastNs;
     const index = this.#operations.length;
     const isPlain = node !== undefined && error === undefined;

@@ -33,7 +33,7 @@ export type RunSimulation = <T>(
 /** `onHostError` receives uncaught errors that belong to no simulated process. */
 export function installRuntime(onHostError: (error: unknown) => void): RunSimulation {
   // The host's own streams are created lazily, from the real `net.Socket`.
-  void [process.stdout, process.stderr];
+  for (const stream of ['stdout', 'stderr']) Reflect.get(process, stream);
   routeUncaughtErrors(onHostError);
   installTimers();
   installClocks();

@@ -127,7 +127,8 @@ const setFull: Connect<WorkloadClient<'set-full'>> = async (address, at) => {
     async invoke({ f, key: _id, value }) {
       if (f === 'read') return (await classified(entries.findOne({ _id })))?.list ?? [];
       const change = { $push: { list: value } };
-      return void (await classified(entries.updateOne({ _id }, change, { upsert })));
+      await classified(entries.updateOne({ _id }, change, { upsert }));
+      return undefined;
     },
     close: () => client.close(),
   };

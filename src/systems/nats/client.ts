@@ -125,7 +125,8 @@ const setFull: Connect<WorkloadClient<'set-full'>> = async (address) => {
   return {
     async invoke({ f, key, value }) {
       if (f === 'read') return (await read(key)).map(([, element]) => element);
-      return void (await append(key, value));
+      await append(key, value);
+      return undefined;
     },
     close,
   };

@@ -124,7 +124,10 @@ export const ackQueue: Connect<WorkloadClient<'ack-queue'>> = async (address, _,
       }
     },
     async invoke({ f, key, value }) {
-      if (f === 'enqueue') return void (await publish(subjectOf(key, 'value'), value));
+      if (f === 'enqueue') {
+        await publish(subjectOf(key, 'value'), value);
+        return undefined;
+      }
       if (f !== 'receive') return reply(connection, value, f === 'ack' ? '+ACK' : '-NAK');
       const pull =
         pullers.get(key) ??

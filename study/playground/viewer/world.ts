@@ -128,14 +128,17 @@ export class World {
     switch (deed) {
       case 'cut':
         this.recorder.tell('fault', ms, `the link between ${node} and ${other} is cut`);
-        return void (await links.cut(linkName(node, other), both, 'drop'));
+        await links.cut(linkName(node, other), both, 'drop');
+        return;
       case 'join':
         this.recorder.tell('fault', ms, `the link between ${node} and ${other} is restored`);
         return links.heal(linkName(node, other));
       case 'kill':
-        return void (await processes.kill(node, node));
+        await processes.kill(node, node);
+        return;
       case 'pause':
-        return void (await processes.pause(node, node));
+        await processes.pause(node, node);
+        return;
       case 'start':
       case 'resume':
         return processes.release(node);

@@ -56,7 +56,9 @@ async function startNode(
     child.kill('SIGKILL');
     return ended();
   }
-  owner.defer(async () => void (await stop()));
+  owner.defer(async () => {
+    await stop();
+  });
   async function connect() {
     const connection = await connectResp({ host: '127.0.0.1', port });
     owner.defer(() => connection.close());

@@ -62,8 +62,7 @@ describe('reports: view state in the URL', () => {
   it('restores the zoom and expanded sections of a comparison', async () => {
     const data = { ...syntheticCompare(), valid: false };
     const page = await open(renderCompareHtml(data));
-    const opened = () =>
-      page.locator('details[open] > summary').evaluateAll((all) => all.map((one) => one.innerText));
+    const opened = () => page.locator('details[open] > summary').allInnerTexts();
     const atFirst = await opened();
     assert.equal(atFirst.length, 1);
     await page.locator('summary', { hasText: 'The 10 runs' }).click();

@@ -149,9 +149,7 @@ describe('clocks of processes', () => {
     const file = await buildGo();
     return printing((port) => ({ file, args: [String(port)] }));
   });
-});
 
-describe('clocks of processes', () => {
   it('can be set repeatedly during start-up, while many threads read them', async function () {
     const support = await processClockSupport('process');
     if (support.kind === 'none' || !has('go', 'version')) {

@@ -53,7 +53,9 @@ describe('the topology of an adapter', () => {
   it('distinguishes a first start from a restart, and waits for a node to join after each', async () => {
     const starts = [];
     await using system = await start({
-      env: (at) => void (at.node === 'n1' && starts.push(at.hasStarted)),
+      env: (at) => {
+        if (at.node === 'n1') starts.push(at.hasStarted);
+      },
       joined: async (at) => (await get(at.listen.client, '/ready')) === 'ready',
     });
     const { world } = system;

@@ -25,7 +25,9 @@ forBothServers('under overlapping faults', ({ kind }) => {
       void server.died.then((why) => died.push(why));
       const bench = new Bench(kind, server.url);
       await using undo = new AsyncDisposableStack();
-      undo.defer(async () => void (await Promise.allSettled([bench.clean()])));
+      undo.defer(async () => {
+        await Promise.allSettled([bench.clean()]);
+      });
       const { name, port, target } = await bench.rig();
       const listen = { host: '127.0.0.1', port };
       const upstream = { host: '127.0.0.1', port: target.port };

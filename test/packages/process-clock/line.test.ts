@@ -75,6 +75,7 @@ describe('piecewise linear clocks', () => {
     await fc.assert(
       fc.property(lines, times, rates, (line, fromNs, rate) => {
         const changed = atRate(line, fromNs, rate);
+        // biome-ignore lint/complexity/useMathMinMax: `Math.max` throws on a bigint
         const at = fromNs > line.sinceNs ? fromNs : line.sinceNs;
         assert.equal(readingAt(changed, at), readingAt(line, at));
         if (rate === line.rate) return;

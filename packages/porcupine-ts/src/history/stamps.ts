@@ -31,6 +31,7 @@ export class Stamps {
   /** The field and each operation's time since the earliest, unless they are in time order. */
   ifUnordered(): { readonly name: string; readonly times: readonly number[] } | undefined {
     if (this.#name === undefined || !this.#wentBack) return undefined;
+    // biome-ignore lint/complexity/useMathMinMax: `Math.min` throws on a bigint
     const earliest = this.#times.reduce((a, b) => (b < a ? b : a));
     return { name: this.#name, times: this.#times.map((time) => since(earliest, time)) };
   }

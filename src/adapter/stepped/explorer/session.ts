@@ -62,7 +62,9 @@ export class Session implements Disposable {
   #borrow(): Borrowed {
     const borrowed = borrowProcess(this.#program, this.#env, true);
     const lose = (): void => this.#lose();
-    const print = (text: string): void => void (text && this.onPrint(text));
+    const print = (text: string): void => {
+      if (text) this.onPrint(text);
+    };
     borrowed.listen({
       read: (text) => this.#read(text),
       print,

@@ -70,7 +70,9 @@ export function startGateway(router: Namespace, onDied: (reason: string) => void
       await send({ kind: 'forward', key: keyOf(address), to }, listener);
       return address;
     },
-    close: async (outside) => void (await send({ kind: 'close', key: keyOf(outside) })),
+    close: async (outside) => {
+      await send({ kind: 'close', key: keyOf(outside) });
+    },
     proxy: async (routes, seed) => (await send({ kind: 'proxy', routes, seed })) as Proxying,
     async [Symbol.asyncDispose]() {
       isStopping = true;
