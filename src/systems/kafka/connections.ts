@@ -6,9 +6,14 @@
 import type { Connection, ConnectionOptions } from '@platformatic/kafka';
 import { type Address, denied } from '../../adapter/system.ts';
 
-export type Driver = typeof import('@platformatic/kafka');
+type Codecs = typeof import('@platformatic/kafka/apis');
+export type Driver = Omit<typeof import('@platformatic/kafka'), keyof Codecs> & Codecs;
 
-export const loadDriver = (): Promise<Driver> => import('@platformatic/kafka');
+/** The codecs replace their deprecated aliases in the main module, which print a warning. */
+export const loadDriver = async (): Promise<Driver> => ({
+  ...(await import('@platformatic/kafka')),
+  ...(await import('@platformatic/kafka/apis')),
+});
 
 /** An error response, or with the code `NETWORK` a missing one. */
 export class KafkaError extends Error {
