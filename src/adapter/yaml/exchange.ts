@@ -5,6 +5,7 @@ import { Mistake, SuspectResponse } from '../mistakes.ts';
 import { type At, aborted, refused } from '../system.ts';
 import type { Values } from '../template.ts';
 import { classify, hintedLeader, type Kind } from './classify.ts';
+import { isConnectError } from './http.ts';
 import { type Observations, unexplained } from './observations.ts';
 import { optionValues, valuesIn } from './placeholders.ts';
 import type { Channel } from './requests.ts';
@@ -320,13 +321,21 @@ export class Exchange {
     throw unexplained(f, response, 'has a success status, but seems to report an error', next);
   }
 
+  /** A request that was never sent is repeated at the same node, which may still be starting. */
+  readonly #refuseUnsent = (error: unknown): never => {
+    const { node } = this.#at;
+    throw isConnectError(error)
+      ? refused(`no connection to ${node}: ${error.message}`, node)
+      : error;
+  };
+
   /** Throws for a response that matches `refused` or `indeterminate`. */
   async #send(f: Operation, request: ClientRequest, values: Values) {
     const isPadded =
       f !== 'read' && ['value', 'from', 'to'].some((name) => hasPadding(values(name) ?? ''));
     this.#seen.hasSentPadding ||= isPadded;
     this.overlap = undefined;
-    const response = await this.#channel.send(request, values);
+    const response = await this.#channel.send(request, values).catch(this.#refuseUnsent);
     const kind = classify(response, request, this.#client, values);
     if (kind === 'indeterminate' || kind === 'refused') {
       const isMissing = conditionsOf(request.missing).some((one) =>

@@ -20,6 +20,10 @@ export interface HttpClient {
   close(): void;
 }
 
+/** Whether a request has failed because no connection was established, and so was never sent. */
+export const isConnectError = (error: unknown): error is Error =>
+  Object(error).syscall === 'connect';
+
 /**
  * Shared, because a client is closed after every status request, and a new error captures a stack.
  */
@@ -42,6 +46,11 @@ const redirectsMax = 20;
 
 type Send = (url: string, request: HttpRequest, hops?: number) => Promise<Response>;
 
+/** The first request was sent, so a failure to reach the location must not pass for its own. */
+function failAfterRedirect(error: unknown): never {
+  throw isConnectError(error) ? new Error(`after a redirect: ${error.message}`) : error;
+}
+
 /** The response itself, unless it is a redirect. */
 function followed(
   response: Response,
@@ -56,7 +65,8 @@ function followed(
   if (next === null) throw new Error('a redirect has an invalid location');
   if (hops === redirectsMax) throw new Error('too many redirects');
   const isSameOrigin = next.origin === new URL(url).origin;
-  return send(next.href, redirected(given, Number(response.code), isSameOrigin), hops + 1);
+  const request = redirected(given, Number(response.code), isSameOrigin);
+  return send(next.href, request, hops + 1).catch(failAfterRedirect);
 }
 
 /** `fetch` refuses it, but some servers expect their key there. */

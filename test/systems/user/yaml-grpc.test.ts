@@ -24,7 +24,7 @@ const files = {
 };
 
 describe('gRPC in a YAML adapter', () => {
-  const { listen } = testServers();
+  const { listen, closed } = testServers();
   let folder = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-grpc-'));
@@ -91,6 +91,11 @@ describe('gRPC in a YAML adapter', () => {
     await assert.rejects(kv.write('k', 1), { name: 'Error', message: 'INTERNAL: 100% full' });
     await assert.rejects(kv.write('k', 1), { name: 'Error' });
     assert.equal(kv.requests.length, 3);
+  });
+
+  it('takes a connection that was never established for a refusal', async () => {
+    const kv = await adapter().connect(await closed(), atOf('n1'));
+    await assert.rejects(kv.write('k', 1), { name: 'Refused', node: 'n1' });
   });
 
   it('is checked against the .proto file before anything starts', () => {

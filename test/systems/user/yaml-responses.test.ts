@@ -30,7 +30,7 @@ const result = {
 };
 
 describe('the responses to a YAML client', () => {
-  const { http } = testServers();
+  const { http, closed } = testServers();
   afterEach(() => mock.restoreAll());
 
   it('never take the rejection of a large value for a failed comparison', async () => {
@@ -40,6 +40,18 @@ describe('the responses to a YAML client', () => {
     const cas = () => client.cas('k', 1, `2:${'x'.repeat(100)}`);
     await assert.rejects(cas, indeterminate);
     await assert.rejects(cas, isAborted);
+  });
+
+  it('are a refusal if no connection was established, unless a redirect led there', async () => {
+    const nowhere = await closed();
+    const write = async (address) => {
+      const client = await adapter({}).connect(address, atOf('n1'));
+      return client.write('k', 1).finally(() => client.close());
+    };
+    const message = /^no connection to n1: connect ECONNREFUSED/;
+    await assert.rejects(write(nowhere), { name: 'Refused', node: 'n1', message });
+    const location = `http://127.0.0.1:${nowhere.port}/k`;
+    await assert.rejects(write(await http(() => [303, '', { location }])), indeterminate);
   });
 
   /** A correct store with the given formats. `next` replaces its next response. */

@@ -46,5 +46,12 @@ export function testServers() {
         });
       }),
     );
-  return { listen, http };
+  /** Returns an address at which nothing listens any more. */
+  const closed = async () => {
+    const server = createServer();
+    const former = await listen(server);
+    await once(server.close(), 'close');
+    return former;
+  };
+  return { listen, http, closed };
 }
