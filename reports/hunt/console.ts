@@ -3,11 +3,12 @@
 import { hostNames, schedulerNames } from '#packages/core/stepped-modes';
 import { duration, plain, plural } from '../kit/text.ts';
 import { activeTestsNeeded, missingEvidence } from './coverage.ts';
-import { coverageLines, excusedLines, listed } from './coverage-lines.ts';
+import { coverageLines, excusedLines } from './coverage-lines.ts';
 import { inferredTexts } from './depth.ts';
 import { nearMatchLines, simplestFirst } from './entries.ts';
 import { failureLinesAfter } from './failure-lines.ts';
 import { leadLines } from './lead-lines.ts';
+import { listed } from './listed.ts';
 import { sourceLines } from './source.ts';
 import type { HuntSummary } from './types.ts';
 

@@ -8,28 +8,13 @@ import {
   needsDeclaration,
   sumOfExcuses,
 } from '#packages/core/excuse';
-import { plain, plural, shorten } from '../kit/text.ts';
+import { plain, plural } from '../kit/text.ts';
 import { coveredText, dimensionsOf } from './coverage.ts';
+import { listed } from './listed.ts';
 import type { HuntSummary } from './types.ts';
 import { untestedTexts } from './untested.ts';
 
-/** The report has the whole lists. */
-const listLengthMax = 130;
 const shownMax = 3;
-
-export function listed(values: readonly string[]): string {
-  let length = 0;
-  const shown = values
-    .map((value) => shorten(plain(value), listLengthMax))
-    .filter((value) => {
-      length += value.length;
-      return length <= listLengthMax;
-    });
-  const separator = shown.some((value) => value.includes(',')) ? '; ' : ', ';
-  const more = values.length > shown.length ? `, and ${values.length - shown.length} more` : '';
-  return shown.join(separator) + more;
-}
-
 const excusesMax = 3;
 
 /** Each may hide a bug, so all are named. */

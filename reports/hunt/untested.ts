@@ -6,6 +6,7 @@ import { moreTests, notApplicable } from '#packages/core/observation';
 import { claimTitle, evidenceText } from '../kit/claim-text.ts';
 import { dimensionsOf, situationsTitle } from './coverage.ts';
 import { invariantTexts } from './depth.ts';
+import { listed } from './listed.ts';
 import type { HuntSummary } from './types.ts';
 
 /** What needs a change of the adapter precedes what a longer hunt reaches by itself. */
@@ -80,7 +81,7 @@ export function untestedTexts(
       return dimensionsOf(result)
         .map(({ title, untested }) => ({ title, untested: untested.filter((one) => !isGoal(one)) }))
         .filter(({ title, untested }) => title !== situationsTitle && untested.length > 0)
-        .map(({ title, untested }) => `${title} that need more tests: ${list(untested)}`);
+        .map(({ title, untested }) => `${title} that need more tests: ${listed(untested)}`);
     const own = gaps.filter((one) => one.rank === rank);
     return [...Map.groupBy(own, ({ how }) => how)].map(
       ([how, same]) => `${list(same.map(({ what }) => what))}: ${how}`,

@@ -34,8 +34,12 @@ const figure = (chart: Chart): HTMLElement =>
     download('Save as SVG', `${chart.name}.svg`, 'image/svg+xml', chartFile(chart)),
   );
 
+/** A terminal prints the same sentences, so they mark their code with backticks. */
+const withCodeSpans = (text: string): (string | HTMLElement)[] =>
+  text.split(/`([^`]+)`/).map((part, i) => (i % 2 === 1 ? h('code', {}, part) : part));
+
 const paragraphs = (kind: string, texts: readonly string[]): HTMLElement[] =>
-  texts.map((text) => h('p', { class: kind }, plain(text)));
+  texts.map((text) => h('p', { class: kind }, ...withCodeSpans(plain(text))));
 
 const tableOf = (title: string, { heads, rows, folders }: Table): HTMLElement =>
   table(

@@ -61,6 +61,21 @@ describe('reports: hunt', () => {
     assert.match(unlinked, /its stack/);
   });
 
+  it('shows the code in a remedy as code, and leaves long lists to their tables', async () => {
+    const crashPoints = Array.from({ length: 40 }, (_, i) => ({
+      name: `write of file ${i}`,
+      seen: 1,
+      faults: ['kill'],
+      covered: [],
+    }));
+    const omittedFaults = { clock: 'add `<b>clock</b>` to the adapter' };
+    const page = await open(renderHunt({ ...result, crashPoints, omittedFaults }, String));
+    await page.locator('#seeds').waitFor();
+    assert.deepEqual(await page.locator('#untested code').allTextContents(), ['<b>clock</b>']);
+    assert.match(await page.locator('#untested').textContent(), /file 0 .*, and 3\d more/);
+    assert.equal(await page.locator('#crash-points tbody tr').count(), 40);
+  });
+
   it('shows the signatures, what was not tested, and every seed', async () => {
     const page = await open(renderHunt(result, (path) => `../../${path}`));
     const texts = (selector) => page.locator(selector).allTextContents();
