@@ -101,8 +101,11 @@ export async function simulatedVerdict(
   if (results.valid === false || !needsSearch(runs))
     return concluded(shell, runs, { folder, results });
   const status = statusLine(shell.stream);
-  if (shell.stream.isTTY) status.phase('the variations pass: searching from fresh seeds');
-  const searches = await searchAfter([runs], options).finally(() => status.end());
+  const doing = 'the variations pass: searching from fresh seeds';
+  status.update(doing);
+  const onTests = (done: number, of: number): void =>
+    status.update(`${doing}, ${done} of ${of} tests`);
+  const searches = await searchAfter([runs], { ...options, onTests }).finally(() => status.end());
   const failure = searches.get(runs)?.failure;
   if (failure !== undefined) shell.line(failureLines(failure).join('\n'));
   return concluded(shell, runs, { folder, results }, searches);

@@ -5,6 +5,7 @@
 
 import { withoutUndefined } from '#packages/core/fields';
 import { shortPath } from '#packages/core/short-path';
+import type { HuntProgress } from '#reports/hunt/status';
 import { plural } from '#reports/kit/text';
 import type { ReplayedRepro } from '#reports/replay/types';
 import { exitCodeOf, type Verdict } from '../../run/analyze/verdict.ts';
@@ -44,6 +45,8 @@ export interface SearchOptions {
   readonly signal?: AbortSignal | undefined;
   /** The end of the replay's time budget, on the budget clock. */
   readonly endMs?: number;
+  /** Called with the number of finished tests of a search, and the number of its seeds. */
+  readonly onTests?: (runs: number, seeds: number) => void;
 }
 
 /** The tests of a search. One of a server costs several times as much as the others. */
@@ -89,6 +92,7 @@ async function search(repros: [Repro, ...Repro[]], options: SearchOptions): Prom
     runs: seeds,
     shrinkBudgetMs: Math.min(shrinkBudgetMs, leftMs / 2),
     timeBudgetSeconds: leftMs < Infinity ? leftMs / 1000 : undefined,
+    onProgress: ({ runs }: HuntProgress) => options.onTests?.(runs, seeds),
   };
   try {
     const request = { ...searchSubjectOf(repros), ...limits };
