@@ -39,8 +39,8 @@ export interface Nemesis extends Playing {
   healNow(): void;
   /** The faults in effect, for the status line. */
   active(): readonly string[];
-  /** The nodes that they are aimed at. */
-  readonly targets: () => readonly string[];
+  /** The nodes that they are aimed at, or only those of some kinds. */
+  readonly targets: (hasKind?: (kind: string) => boolean) => readonly string[];
   /** The factor by which a scenario currently raises the rate of the workload. */
   readonly speedup: () => number;
 }
@@ -94,7 +94,8 @@ export function startNemesis(run: RunningTest): Nemesis {
     // The default reason is an Error, whose stack trace costs more than many simulated messages.
     healNow: () => ended.abort('the faults are over'),
     active: () => [...active.values()].map(({ f, nodes }) => `${f} ${nodes.join(',')}`.trim()),
-    targets: () => [...active.values()].flatMap(({ nodes }) => nodes),
+    targets: (hasKind = () => true) =>
+      [...active.values()].flatMap(({ f, nodes }) => (hasKind(f) ? nodes : [])),
   };
 }
 

@@ -4,6 +4,7 @@
  * others, so the later outages never see one.
  */
 
+import { faults } from '#nemesis/index';
 import { fieldOf } from '#packages/core/fields';
 import { remarksIn } from '#packages/core/history/long';
 import type { History } from '#packages/core/history/operation';
@@ -49,9 +50,15 @@ function hasUnconfirmedChange(history: History): boolean {
   return settled.length < events.filter(({ type }) => type === 'invoke').length;
 }
 
+const isPause = (kind: string): boolean => kind === 'pause';
+
+const endsProcess = (kind: string): boolean =>
+  !isPause(kind) && faults.get(kind)?.stopsNodes === true;
+
 /**
- * The leader first, or the nodes that are already down or isolated. If the test names survivors,
- * the leader comes last, because its successor might repair one that is stuck.
+ * The nodes that hang come first, and then the leader, or the nodes that are already down or
+ * isolated. If the test names survivors, the leader comes last, because its successor might repair
+ * one that is stuck.
  */
 async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
   const { spec, stage } = recovery.run;
@@ -60,11 +67,12 @@ async function chooseAbsent(recovery: Recovery, nemesis: Nemesis) {
   const leaders = await world.leaders();
   const faultsAt = (node: string) => nemesis.targets().filter((one) => one === node).length;
   const order = shuffle(random, world.nodes).toSorted((a, b) => faultsAt(b) - faultsAt(a));
+  const hung = order.filter((node) => nemesis.targets(isPause).includes(node));
   const chosen = spec.survivors
     ? order
         .filter((node) => !spec.survivors?.includes(node))
         .toSorted((a, b) => Number(leaders.includes(a)) - Number(leaders.includes(b)))
-    : [...(random.below(2) === 0 ? leaders : []), ...order];
+    : [...hung, ...(random.below(2) === 0 ? leaders : []), ...order];
   const candidates = new Set(stage.episode?.absent ?? chosen);
   const [primary] = leaders;
   return { primary, down: tolerated(recovery, [...candidates], primary) };
@@ -81,8 +89,12 @@ export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise
   // The history is not over, so the write must be invisible to the workload.
   const hasProbeKey = run.sentinel?.isStored ?? early.plan.assumesProbeKey;
   if (write === undefined || !hasProbeKey) return noProbeKey;
-  const fault = outageFaultOf(run.spec, 'failover');
   const { down, primary } = await chooseAbsent(early, nemesis);
+  // A kill would reset the connections of a hung node, and free the nodes that wait for it.
+  const hasFault = (hasKind: typeof isPause): boolean =>
+    nemesis.targets(hasKind).some((node) => down.includes(node));
+  const isHung = hasFault(isPause) && !hasFault(endsProcess);
+  const fault = isHung ? 'pause' : outageFaultOf(run.spec, 'failover');
   const isUncertain = mayLoseVoters(run.spec) || hasUnconfirmedChange(run.recorder.operations);
   if ((fault !== 'kill' && fault !== 'pause') || down.length === 0 || isUncertain) {
     return skipped(

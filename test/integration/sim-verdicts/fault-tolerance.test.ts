@@ -137,6 +137,16 @@ describe('fault tolerance', () => {
     );
   });
 
+  it('keeps a node silent that is paused when the survivors are checked', async () => {
+    const system = await systemWith();
+    const schedule = [{ at: 500, for: 60_000, fault: { kind: 'pause' }, target: 'n3' }];
+    const request = { schedule, finalChecks: ['survivors'] };
+    assert.match(await verdictOf(system, 'waits-for-all', request), /had paused only n3/);
+    assert.equal(await verdictOf(system, 'none', request), 'passed');
+    schedule.push({ ...schedule[0], at: 600, fault: { kind: 'kill' } });
+    assert.equal(await verdictOf(system, 'none', request), 'passed');
+  });
+
   it('does not blame a follower whose clients look for the leader at a paused node', async () => {
     const system = await systemWith('tolerates: backups');
     assert.equal(
