@@ -75,6 +75,7 @@ export const modelledOptions = {
     ...ofPrograms,
     ...withNetwork,
     'network.segmentBytes',
+    'network.stalledBufferBytes',
     'statusMs',
     'maxPollMs',
     'minimalFinalPhase',

@@ -110,6 +110,13 @@ export const environmentSchema = z.strictObject({
         .describe(
           'TCP segment size, at which reads and writes may be cut short; by default 536 or 1448',
         ),
+      stalledBufferBytes: z
+        .int()
+        .min(0)
+        .exactOptional()
+        .describe(
+          'most bytes that a connection between nodes still accepts once a partition, a pause or a power loss stalls it; 0 or none leaves it the rest of its 2 MiB',
+        ),
       clientLatencyMs: spread
         .default({ min: 0.2, mean: 0.5 })
         .describe('one-way latency between a client and its node'),

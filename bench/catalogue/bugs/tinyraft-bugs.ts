@@ -376,6 +376,18 @@ export const tinyraftBugs = bugsInTinyraft('servers', [
     ],
   },
   {
+    name: 'tinyraft-blocking-write',
+    defect: 'sending waits for a write without a timeout, so a peer that reads nothing stalls all',
+    origin: 'a variant of redpanda-data/redpanda-operator 1489',
+    edits: [
+      ['const QUEUE_LENGTH: usize = 256;', 'const QUEUE_LENGTH: usize = 0;'],
+      ['/// Never blocks: a message to a peer with a full queue is dropped.\n    ', ''],
+      ['.try_send(', '.send('],
+      ['connect_timeout(&to, TIMEOUT)', 'connect_timeout(&to, TIMEOUT / 200)'],
+      ['stream.set_write_timeout(Some(TIMEOUT))?;', ''],
+    ],
+  },
+  {
     name: 'tinyraft-torn-vote',
     defect: 'the term and vote are rewritten in place, and a torn file counts as term 0',
     origin: 'ClickHouse/ClickHouse 111454',

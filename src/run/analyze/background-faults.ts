@@ -1,6 +1,6 @@
 /** The faults of a simulation that no schedule lists. */
 
-import { duration, listed } from '#reports/kit/text';
+import { duration, listed, plural } from '#reports/kit/text';
 import type { EvidenceStep } from '#reports/run/results';
 import type { RunEvent } from '#reports/run/types';
 import { lostMessagesStep } from '../loop/lost-messages.ts';
@@ -20,6 +20,12 @@ function backgroundText({ sim }: TestSpec, events: readonly RunEvent[]): string 
   if (events.some(({ duplicateFrom }) => duplicateFrom)) parts.push('some arrive again much later');
   if (parts.length === 0) return undefined;
   return `Background faults: of all messages during the workload, ${listed(parts)}.`;
+}
+
+function fullBuffersText({ sim }: TestSpec): string | undefined {
+  const bytes = sim?.network.stalledBufferBytes;
+  if (!bytes) return undefined;
+  return `A connection that a fault stalls takes only ${plural(bytes, 'more byte')} before its writes block, as if the fault had lasted long enough to fill its buffers.`;
 }
 
 const startCrashText = ({ startCrash }: TestSpec): string | undefined =>
@@ -44,5 +50,7 @@ export function withBackgroundFaults(
   const first: EvidenceStep[] = [];
   if (start) first.push({ kind: 'process', timeMs, text: start, isDecisive: true });
   if (network) first.push({ kind: 'network', timeMs, text: network });
+  const buffers = fullBuffersText(spec);
+  if (buffers) first.push({ kind: 'network', timeMs, text: buffers, isDecisive: true });
   return [...first, ...all];
 }

@@ -183,6 +183,7 @@ export class ProgramNode implements SimProcess {
     this.#isPaused = true;
     this.#pausedNs = this.#simulation.timeline.nowNs();
     this.#process?.pause();
+    this.#simulation.network.announcePause(this.machine);
   }
 
   resume(): void {
@@ -190,6 +191,7 @@ export class ProgramNode implements SimProcess {
     this.#note('resumed', { kind: 'resume' });
     this.#isPaused = false;
     this.#process?.resume();
+    this.#simulation.network.announcePause(this.machine);
   }
 
   setClock(set: (clock: NodeClock, trueNs: number) => void): void {

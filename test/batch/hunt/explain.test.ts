@@ -111,6 +111,8 @@ describe('the HTML report of a repro', function () {
       )
         .map(({ text }) => text)
         .join();
+    assert.match(textsWith({ stalledBufferBytes: 9 }), /stalls takes only 9 more bytes/);
+    assert.equal(textsWith({ stalledBufferBytes: 0 }), '');
     assert.match(
       textsWith({ transport: 'datagram', loss: 0.15, stragglers: 0.02 }),
       /15 % are lost and 2 % are delayed by about 300 ms/,

@@ -55,6 +55,7 @@ const checks = [
   'maxPollMs',
   'minimalFinalPhase',
   'network.lateDuplicates',
+  'network.stalledBufferBytes',
   'shortFinalPhase',
   'skipsLeftoverCheck',
   'startDate',

@@ -1,4 +1,4 @@
-/** Bugs that only half-open connections and short reads expose. */
+/** Bugs that only half-open connections, short reads and full buffers expose. */
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -37,10 +37,40 @@ describe('TCP between simulated programs', () => {
     }
   });
 
-  it('has small segments in a minority of the tests of a hunt', async () => {
+  for (const fault of [
+    { kind: 'pause' },
+    { kind: 'partition', style: 'hold' },
+    { kind: 'partition', style: 'hold', connections: 'one' },
+  ])
+    it(`fills the buffers of a connection behind ${JSON.stringify(fault)}, on request`, async () => {
+      const stall = { schedule: [{ at: 2000, for: 5000, fault, target: 'n2' }] };
+      const small = { ...stall, sim: { network: { stalledBufferBytes: 20 } } };
+      assert.match(await verdictOf('overflow', small), /eventual/);
+      assert.equal(await verdictOf('overflow', stall), 'passed');
+      assert.equal(await verdictOf('none', small), 'passed');
+    });
+
+  it('frees the buffers when the stall ends', async () => {
+    const schedule = [{ at: 0, for: 1, fault: { kind: 'pause' }, target: 'n2' }];
+    const sim = { network: { stalledBufferBytes: 1 } };
+    assert.equal(await verdictOf('overflow', { schedule, sim, rate: 2000, time: 0.2 }), 'passed');
+  });
+
+  it('resets a connection with a full window once its hung peer has restarted', async () => {
+    const schedule = [
+      { at: 1000, for: 2001, fault: { kind: 'pause' }, target: 'n2' },
+      { at: 3000, for: 1, fault: { kind: 'power-loss' }, target: 'n2' },
+    ];
+    const sim = { network: { stalledBufferBytes: 20 } };
+    assert.equal(await verdictOf('backpressure', { schedule, sim }), 'passed');
+  });
+
+  it('has small segments and buffers in a minority of the tests of a hunt', async () => {
     const system = await load();
     const specs = Array.from({ length: 100 }, (_, i) => programStrategy.generate({ system }, i));
-    const { length } = specs.filter(({ sim }) => sim.network.segmentBytes === 1);
-    assert.ok(length > 0 && length < 30, String(length));
+    for (const option of ['segmentBytes', 'stalledBufferBytes']) {
+      const { length } = specs.filter(({ sim }) => sim.network[option]);
+      assert.ok(length > 0 && length < 30, `${option}: ${length}`);
+    }
   });
 });

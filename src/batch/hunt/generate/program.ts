@@ -50,14 +50,18 @@ function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   return faultSpaceOf(spec, kinds, electionTimeoutMs, []);
 }
 
+/** A few heartbeats fill this room, mostly within a message. It is prime, as few sizes are. */
+const stalledBufferBytes = 211;
+
 /**
  * Draws the latencies of the network and the disks. Only some tests split small messages between
  * nodes, because that costs a further read for each.
  */
-const drawEnvironment = (random: Random, splitsMessages: boolean) => ({
+const drawEnvironment = (random: Random, { has, subject }: Plan) => ({
   network: {
     latencyMs: { min: 0.1, mean: pick(random, [0.3, 1, 2, 10]) },
-    ...(splitsMessages && { segmentBytes: 1 }),
+    ...(has('split-messages') && { segmentBytes: 1 }),
+    ...(has('full-buffers') && hasOwnIo(subject.system) && { stalledBufferBytes }),
   },
   disk: { fsyncMs: { min: 0.2, mean: pick(random, [0.6, 2, 10]) } },
 });
@@ -119,7 +123,8 @@ const simulatorSupports = ({ system }: HuntSubject, option: SimOptionName): bool
 const stepsPerTimeout = 50;
 
 /** Draws the timeouts and simulator options of a test with a schedule. */
-function drawSimulation({ subject, has }: Plan, random: (name: string) => Random) {
+function drawSimulation(plan: Plan, random: (name: string) => Random) {
+  const { subject } = plan;
   const { system, systemOptions = {} } = subject;
   const defaults = systems.get(system)?.defaults;
   const isCompiled = isGo(subject) || subject.isNative === true;
@@ -131,7 +136,7 @@ function drawSimulation({ subject, has }: Plan, random: (name: string) => Random
     recoveryTimeoutMs: Math.max(recoveryTimeoutMs, defaults?.recoveryTimeoutMs ?? 0),
     checkTimeoutMs: 120_000,
     sim: {
-      ...drawEnvironment(random('environment'), has('split-messages')),
+      ...drawEnvironment(random('environment'), plan),
       statusMs,
       shortFinalPhase: true,
       followsEvents: true,

@@ -186,6 +186,7 @@ class Shrinker {
       'reordered',
       'stragglers',
       'loss',
+      'stalledBufferBytes',
     ] as const) {
       const { sim } = this.best;
       if (sim?.network?.[fault] && !this.#isOver())

@@ -627,6 +627,8 @@ const table = {
   'late-damage': { oneIn: [4, 'swarm'] },
   // Even small messages between nodes are split across reads.
   'split-messages': { oneIn: [8, 'all'] },
+  // A connection that a fault stalls soon has full buffers, so that writes block or are cut short.
+  'full-buffers': { oneIn: [8, 'all'] },
   // Messages are held from just before a fault until after it.
   'held-messages': { oneIn: [4, 'long'] },
   // Kills become graceful shutdowns, half of which get too little time to finish.

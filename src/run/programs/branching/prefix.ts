@@ -61,10 +61,11 @@ const without = (spec: TestSpec, fields: readonly (keyof TestSpec)[]) => ({
 export function startOptionsOf({ startSeed, sim = defaultSimOptions }: TestSpec): SimOptions {
   if (startSeed === undefined) return sim;
   const { clientRestartMs: _, continuesPast: __, goroutines, network, disk, ...rest } = sim;
+  const { stalledBufferBytes: _room, ...links } = network;
   return {
     ...rest,
     clients: defaultSimOptions.clients,
-    network: { ...network, latencyMs: defaultSimOptions.network.latencyMs },
+    network: { ...links, latencyMs: defaultSimOptions.network.latencyMs },
     disk: { ...disk, fsyncMs: defaultSimOptions.disk.fsyncMs },
     goroutines: { ...defaultGoroutines, atEveryCall: goroutines?.atEveryCall === true },
   };

@@ -234,6 +234,10 @@ export class VirtualProcess {
     });
   }
 
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
   pause(): void {
     this.#isPaused = true;
     // An idle process is stopped while it polls, and so continues with its expired timers.

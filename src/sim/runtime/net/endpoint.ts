@@ -59,6 +59,8 @@ export class Endpoint implements Sender, TimedConnection {
   readonly #inbox: Buffer[] = [];
   #flying: Segment[] = [];
   #unreadBytes = 0;
+  /** The smaller window of a stalled connection. See `updateWindow`. */
+  #stalledBytes: number | undefined;
   #holds = 0;
   #hasSentFin = false;
   #isWaking = false;
@@ -80,12 +82,12 @@ export class Endpoint implements Sender, TimedConnection {
   }
 
   get isWindowFull(): boolean {
-    return this.#unreadBytes > windowBytes;
+    return this.freeBytes <= 0;
   }
 
   /** The size of the write that would fill the window. */
   get freeBytes(): number {
-    return windowBytes + 1 - this.#unreadBytes;
+    return (this.#stalledBytes ?? windowBytes + 1) - this.#unreadBytes;
   }
 
   get isReachable(): boolean {
@@ -121,6 +123,8 @@ export class Endpoint implements Sender, TimedConnection {
     simulation.onSend?.(this.route);
     simulation.note(this.#key, bytes);
     this.#unreadBytes += bytes.length;
+    if (this.#stalledBytes !== undefined && this.isWindowFull)
+      simulation.record?.(this.route.from, 'process', `its buffers to ${this.route.to} are full`);
     const size = this.route.quality.sliceBytes ?? readBytes;
     // Without latency, a provisional write arrives just before it is committed.
     let earlyBytes = 0;
@@ -140,6 +144,20 @@ export class Endpoint implements Sender, TimedConnection {
       },
       undo: () => this.#recall(),
     });
+  }
+
+  /**
+   * Lets the buffers fill soon after a stall begins, if the test asks for that. Heartbeats would
+   * take an hour to fill them. A connection that is opened during a pause keeps all its room, so a
+   * program that reconnects after a write timeout waits no more often than it really would.
+   */
+  updateWindow(): void {
+    const room = this.#process.simulation.environment.network.stalledBufferBytes;
+    if (!room || !this.route.isPeer || this.peer === undefined) return;
+    const isStalled = !this.route.isOpen || this.#holds > 0 || this.peer.#process.isPaused;
+    if (isStalled === (this.#stalledBytes !== undefined)) return;
+    this.#stalledBytes = isStalled ? Math.min(windowBytes, this.#unreadBytes + room) : undefined;
+    this.wake();
   }
 
   /** Removes the data that a killed process would have sent after its blocking call. */
@@ -225,14 +243,16 @@ export class Endpoint implements Sender, TimedConnection {
   #forget(): void {
     this.#isForgotten = true;
     this.peer?.timeouts.update();
-    // A client that only reads, such as a watch, would wait forever and get the system blamed. Its
-    // probe arrives as soon as this machine is reachable.
-    if (!this.route.endsAtNode && this.peer?.isClosed === false) this.peer.probe();
+    // A sender probes a full window (RFC 9293, 3.8.6.1). A client that only reads, such as a watch,
+    // would wait forever and get the system blamed. A probe arrives once this machine is reachable.
+    if (this.peer?.isClosed === false && (this.peer.isWindowFull || !this.route.endsAtNode))
+      this.peer.probe();
   }
 
   onRouteChange(): void {
     if (this.isReachable && this.#flying.length === 0) this.#acknowledge();
     this.timeouts.update();
+    this.updateWindow();
   }
 
   /** A SYN is acknowledged only by the response to it. */
@@ -255,8 +275,10 @@ export class Endpoint implements Sender, TimedConnection {
 
   hold(): () => void {
     this.#holds += 1;
+    this.updateWindow();
     return () => {
       this.#holds -= 1;
+      this.updateWindow();
       this.#process.simulation.timeline.push(0, this);
     };
   }

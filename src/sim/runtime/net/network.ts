@@ -260,6 +260,7 @@ export class TcpNetwork implements FaultyLinks {
       const fixedMs = from === to ? loopbackMs : clientLatencyMs;
       const spread = () => (isPeer ? this.#simulation.environment.network.latencyMs : fixedMs);
       route = new Route(from, to, mixName(this.#key, name), spread, isPeer ? loss : 0);
+      route.isPeer = isPeer;
       route.endsAtNode = this.#hosts.has(to);
       route.isDestinationOff = from !== to && this.#off.has(to);
       if (from !== to && to !== monitorName) route.uplink = this.#hosts.get(from)?.uplink;
@@ -277,6 +278,12 @@ export class TcpNetwork implements FaultyLinks {
   #announceChange({ from, to, senders }: Route): void {
     const back = this.#routes.get(`${to}->${from}`)?.senders ?? [];
     for (const sender of [...senders, ...back]) sender.onRouteChange();
+  }
+
+  /** Call it after the machine's process has been paused or resumed. */
+  announcePause({ name }: Machine): void {
+    for (const { to, senders } of this.#routes.values())
+      if (to === name) for (const sender of senders) sender.updateWindow();
   }
 
   /** Call it before the machine's process is killed. Its peers are told nothing. */
@@ -304,12 +311,11 @@ export class TcpNetwork implements FaultyLinks {
   }
 
   /** Undefined for loopback, whose segments hold 64 KiB, and for status requests. */
-  segmentationOf({ from, to }: Route, key: number): Segmentation | undefined {
+  segmentationOf({ from, to, isPeer }: Route, key: number): Segmentation | undefined {
     const { environment } = this.#simulation;
     if (from === to || from === monitorName || to === monitorName) return undefined;
     const [small, large] = usualSegmentBytes;
     const { segmentBytes = key & 1 ? small : large } = environment.network;
-    const isPeer = this.#hosts.has(from) && this.#hosts.has(to);
     return new Segmentation(isPeer ? segmentBytes : Math.max(small, segmentBytes), key);
   }
 

@@ -18,6 +18,8 @@ export interface Sender {
   losePower(): void;
   /** Called when either direction between the two machines may have opened or closed. */
   onRouteChange(): void;
+  /** Called when the receiver's process has been paused or resumed. */
+  updateWindow(): void;
   /** Computes new arrival times for everything in flight. */
   retime(): void;
   /** Resets both ends at once. */
@@ -35,6 +37,8 @@ export class Route {
   readonly draws: Draws;
   readonly senders = new Set<Sender>();
   endsAtNode = false;
+  /** Whether it leads from one node to another. */
+  isPeer = false;
   /** Shared by all routes from one node. */
   uplink: Bandwidth | undefined;
   isDestinationOff = false;
