@@ -38,6 +38,12 @@ const interspersed = <T>(items: readonly T[], others: Iterator<T, undefined>, nt
   });
 
 /**
+ * So many searches follow the first test. With the next one they have about every kind of episode,
+ * and those find the common bugs of a server sooner than the tests of single situations do.
+ */
+const leadingSearches = 3;
+
+/**
  * Returns the seeds that run first: the earliest seed of each situation, so that a hunt from any
  * seed soon tries every situation. They alternate with election and operation tests, which find
  * most protocol bugs.
@@ -68,7 +74,12 @@ export function openingSeeds(
   const hasOwnFaults = (one: number): number => Number('faults' in situations[nameOf(one)]);
   const ordered = firstOfEach.toSorted((a, b) => hasOwnFaults(b) - hasOwnFaults(a));
   // A search costs several tests. None is skipped, because consecutive ones complement each other.
-  return interspersed(ordered, elections, 2);
+  const searches = [...elections];
+  return [
+    ...ordered.splice(0, 1),
+    ...searches.splice(0, leadingSearches),
+    ...interspersed(ordered, searches.values(), 2),
+  ];
 }
 
 /** Yields every seed of the range once, beginning with those in `first`. */

@@ -88,6 +88,14 @@ describe('the situations of a hunt', () => {
     assert.deepEqual([full, { ...full, nodes: 1 }].map(firstOf), ['torn-writes', 'recovery']);
   });
 
+  it('wait for three searches after the first test', () => {
+    for (const from of firstSeeds) {
+      const opening = orderOf(full, from, 200).slice(0, 5);
+      const counts = opening.map((seed) => episodesOf(full, seed).length);
+      assert.deepEqual(counts, [0, 5, 5, 5, 0]);
+    }
+  });
+
   it('leave each seed to exactly one shard', () => {
     for (const from of firstSeeds)
       for (const runs of [1, 10, 200]) {
