@@ -96,10 +96,16 @@ describe("a server's search", () => {
         assert.ok(storage.some(({ schedule }) => schedule.some(({ on }) => on?.before === before)));
     });
 
-    it('of which some have stalls of I/O, and split messages', () => {
+    it('of which some have stalls of I/O, split messages and full buffers', () => {
       const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isIo);
       assert.ok(episodes.length > 10);
       assert.ok(episodes.every(({ sim }) => sim.network.segmentBytes === 1));
+      assert.ok(episodes.every(({ sim }) => sim.network.stalledBufferBytes > 0));
+      const hangsAtEnd = ({ schedule, time }) =>
+        schedule.some(({ at, for: ms, target }) => target === 'follower' && at + ms > 1000 * time);
+      const hanging = episodes.filter(hangsAtEnd);
+      assert.ok(hanging.length >= episodes.length / 5);
+      assert.ok(hanging.every(({ finalChecks }) => finalChecks.includes('survivors')));
     });
 
     it('with disk errors on a single node, which later faults await', () => {
@@ -202,8 +208,11 @@ describe("a server's search", () => {
       const searches = seeds
         .filter((seed) => planOf(changing, 'sim', seed).name === 'elections')
         .map((seed) => episodesOf(changing, seed));
-      const cycles = seeds.flatMap((seed) => episodesOf(changing, seed)).slice(0, 4 * 20);
+      const cycles = seeds.flatMap((seed) => episodesOf(changing, seed)).slice(0, 4 * 24);
       assert.equal(cycles.filter(has('operation-rounds')).length, 4);
+      const isRandom = ({ sequence = 'random-operations' }) => sequence === 'random-operations';
+      const random = cycles.filter(has('random-operations'));
+      assert.ok(random.filter(({ schedule }) => schedule.every(isRandom)).length >= 4 * 4);
       const changesOfDeposed = searches.flat().flatMap(({ schedule, focus }) => {
         const moves = schedule.filter(({ sequence }) => sequence === 'operation-rounds');
         const changes = moves.filter(({ fault }) => fault.kind === 'membership');

@@ -46,6 +46,7 @@ const lastingWrites: Profile = { ...ofEpisode, activeKeys: [4, 12], readShare: 0
 const profiles: Readonly<Record<EpisodeKind, Profile>> = {
   protocol: ofEpisode,
   'empty-log': ofEpisode,
+  membership: ofEpisode,
   io: ofEpisode,
   quorum: steadyWrites,
   'catch-up': steadyWrites,

@@ -110,16 +110,18 @@ const operationTestSequences = [
  * Chooses a sequence that fills the test alone, with its possible durations, or undefined for a
  * test of several sequences. The end of `successive-leaders` can only be estimated, so a next
  * sequence would come late or disturb it. Tests of random faults are short, because only the last
- * faults can leave a node stuck. Episodes have reactions and conflicts instead, which find more.
+ * faults can leave a node stuck. Episodes have reactions and conflicts instead, which find more,
+ * unless they are for membership changes.
  */
 function chooseSoleSequence(random: Random, space: FaultSpace, layout: Layout) {
   const { hasOperations, episode } = layout;
   const isElectionTest = !hasOperations && !episode;
+  const changesMembers = hasOperations && fits('random-operations', space);
   return weighted<readonly [SequenceName, readonly number[]] | undefined>(random, [
-    [undefined, 4],
+    [undefined, changesMembers && episode === 'membership' ? 0 : 4],
     [['successive-leaders', [32]], isElectionTest && seesElections(space) ? 3 : 0],
     [['random-faults', [7, 10, 16]], isElectionTest && fits('random-faults', space) ? 4 : 0],
-    [['random-operations', [8, 16]], hasOperations && fits('random-operations', space) ? 3 : 0],
+    [['random-operations', [8, 16]], changesMembers ? 3 : 0],
   ]);
 }
 
@@ -129,6 +131,10 @@ interface Layout extends Timing {
   readonly hasOperations: boolean;
   readonly isShort: boolean;
 }
+
+/** The random faults of a membership episode overlap enough without reactions. */
+const hasReactions = ({ episode }: Layout): boolean =>
+  episode !== undefined && episode !== 'membership';
 
 function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults {
   const { fixedMs, hasOperations, episode, isShort } = layout;
@@ -162,7 +168,7 @@ function sequencesOf(random: Random, space: FaultSpace, layout: Layout): Faults 
   const abandons = hasOperations && random.below(abandonedOneIn) === 0;
   const drawn = placed.flatMap(({ entries }) => entries);
   const main = abandons ? withAbandonedChange(random, drawn, space) : drawn;
-  const pairs = episode ? between(random, 0, 3) : 0;
+  const pairs = hasReactions(layout) ? between(random, 0, 3) : 0;
   const reacting = reactions(random, space, { pairs, endMs, hasOperations });
   return { entries: [...main.map(awaitingAgreement), ...overlapping, ...reacting], endMs };
 }
@@ -181,9 +187,9 @@ function onlyReactions(random: Random, space: FaultSpace, layout: Layout): Fault
   return { entries: [...reacting, ...(hasIoFaults ? ioFaults(random, space, endMs) : [])], endMs };
 }
 
-/** Draws the sequences and reactions of a test or a protocol episode. */
+/** Draws the sequences and reactions of a test, or of a protocol or membership episode. */
 function protocolFaults(random: Random, given: FaultSpace, layout: Layout): Faults {
-  const isReactive = layout.episode !== undefined && random.below(2) === 0;
+  const isReactive = hasReactions(layout) && random.below(2) === 0;
   // Half of the operation tests have no crashes, because a restart would clear what an interrupted
   // operation has left in memory.
   const hasCrashes = isReactive || !layout.hasOperations || random.below(2) === 0;

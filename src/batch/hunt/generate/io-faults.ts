@@ -10,7 +10,7 @@
 import type { Schedule } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
-import { hold, powerLoss } from './faults.ts';
+import { hold, instant, powerLoss } from './faults.ts';
 import { between, upTo } from './sampling.ts';
 import { afterwards, type Draw } from './sequence.ts';
 import type { FaultSpace } from './space.ts';
@@ -38,10 +38,43 @@ const stalledConnection: Draw = (random, at, { t, holdsConnections }) => {
   return [{ at, for: between(random, 2 * t, 5 * t), fault, target: 'leader' }];
 };
 
-const stalls = [hungLeader, hangAndReboot, hangAndReboot, stalledConnection, stalledConnection];
+/** The leader is killed in a blocked write, so a hung follower then reads a part of a message. */
+const interruptedWrite: Draw = (random, at, { t }) => {
+  const ms = between(random, t, 2 * t);
+  return [
+    { at, for: Math.ceil(ms + t / 10), fault: pause, target: 'follower' },
+    instant(at + ms, { kind: 'kill' }, 'leader'),
+  ];
+};
 
-/** Draws a few stalls, for a workload that ends at `endMs`. */
-export const ioFaults = (random: Random, space: FaultSpace, endMs: number): Schedule =>
-  upTo(between(random, 2, 4))
-    .flatMap(() => pick(random, stalls)(random, random.below(endMs), space))
-    .map((entry) => ({ ...entry, sequence: 'io-faults' }));
+const stalls = [
+  hungLeader,
+  interruptedWrite,
+  hangAndReboot,
+  hangAndReboot,
+  stalledConnection,
+  stalledConnection,
+];
+
+/**
+ * In election timeouts: how long the last hang of an episode lasts, how much earlier the other
+ * stalls must begin to be over by then, and the least duration of an episode that has time for
+ * both.
+ */
+const lastHang = { length: 2, gap: 6, minEpisode: 12 };
+
+/**
+ * Draws a few stalls, for a workload that ends at `endMs`. In a long one, a follower then hangs
+ * until the final check `survivors`, in which the others must not wait for it.
+ */
+export function ioFaults(random: Random, space: FaultSpace, endMs: number): Schedule {
+  const { t } = space;
+  const hangMs = lastHang.length * t;
+  const last = { at: endMs - hangMs, for: hangMs, fault: pause, target: 'follower' };
+  const isLong = endMs >= lastHang.minEpisode * t;
+  const untilMs = isLong ? last.at - lastHang.gap * t : endMs;
+  const earlier = upTo(between(random, 2, 4)).flatMap(() =>
+    pick(random, stalls)(random, random.below(untilMs), space),
+  );
+  return (isLong ? [...earlier, last] : earlier).map((one) => ({ ...one, sequence: 'io-faults' }));
+}

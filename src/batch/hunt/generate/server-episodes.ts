@@ -11,6 +11,7 @@ import { mixName } from '../../../sim/mix.ts';
 import { hasOwnIo } from '../../../systems/index.ts';
 import { hasOwnAdapter } from '../situations/needs.ts';
 import { type EpisodeKind, isElectionLayout, type TestSettings } from '../situations/situation.ts';
+import type { SituationName } from '../situations/table.ts';
 import type { ProbedSubject } from '../subject.ts';
 import { crashKinds } from './faults.ts';
 import { withFinalChecks } from './final-checks.ts';
@@ -29,22 +30,26 @@ const episodesPerSearch = 5;
 const cycle = [
   'conflict',
   'protocol',
+  'membership',
   'storage',
   'quorum',
   'catch-up',
   'protocol',
   'io',
+  'membership',
   'conflict',
   'disk-error',
   'protocol',
   'storage',
   'operation',
   'quorum',
+  'membership',
   'protocol',
   'conflict',
   'catch-up',
   'storage',
   'protocol',
+  'membership',
   'io',
   'disk-error',
 ] as const;
@@ -86,14 +91,16 @@ function withoutSetUp(test: TestSpec): TestSpec {
   return { ...spec, ...(sim && { sim: { ...sim, skipsLeftoverCheck: true } }) };
 }
 
+/** These dimensions test the framing in a server's network code, and its flow control. */
+const ofNetworkCode: readonly SituationName[] = ['split-messages', 'full-buffers'];
+
 /** Padded values often take other paths to disks and peers, so some episodes have them. */
 function episodeOf(plan: Plan, turn: number, settings: TestSettings, seed: number): TestSpec {
   const { subject, required } = plan;
   const random = independentStream(seed, 'episode');
   const test = { ...plan.test, ...settings, finalChecks: { survivors: 1 } };
-  // Split messages test the framing in a server's network code.
   const has: Plan['has'] = (name) =>
-    name === 'split-messages' && settings.episode === 'io' && required.includes(name);
+    settings.episode === 'io' && ofNetworkCode.includes(name) && required.includes(name);
   const episode = { ...plan, turn, test, has };
   const paddedOneIn = settings.episode === 'storage' ? 2 : 3;
   const isPadded = random.below(paddedOneIn) === 0 && required.includes('large-values');
@@ -138,6 +145,13 @@ function operationEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   return episodeOf({ ...plan, name: 'operations' }, turn, settings, seed);
 }
 
+/** Its random changes add nodes, so most begin with a small cluster. */
+function membershipEpisode(plan: Plan, turn: number, seed: number): TestSpec {
+  const size = turn % 3 === 2 ? 'largest' : 'replicated';
+  const settings: TestSettings = { episode: 'membership', size, limits: 'lowest' };
+  return episodeOf({ ...plan, name: 'operations' }, turn, settings, seed);
+}
+
 /** Some have the largest cluster, in which a deposed leader still replicates to a minority. */
 function conflictEpisode(plan: Plan, turn: number, seed: number): TestSpec {
   const size = turn % 4 === 3 ? 'largest' : 'replicated';
@@ -161,6 +175,7 @@ const generators = {
   quorum: withFixedMembers('quorum'),
   'catch-up': withFixedMembers('catch-up'),
   operation: operationEpisode,
+  membership: membershipEpisode,
   storage: storageEpisode,
   'disk-error': withFixedMembers('disk-error'),
   io: withFixedMembers('io'),
@@ -180,7 +195,9 @@ export function hasEpisodes(subject: ProbedSubject): boolean {
 function isPossible(kind: Kind, { kinds, required }: Plan): boolean {
   if (kind === 'storage') return crashKinds.some((crash) => kinds.includes(crash.kind));
   if (kind === 'disk-error') return kinds.includes('disk');
-  return kind !== 'operation' || required.includes('operations');
+  const hasOperations = required.includes('operations');
+  if (kind === 'membership') return hasOperations && kinds.includes('membership');
+  return kind !== 'operation' || hasOperations;
 }
 
 /** Returns the episodes of a seed. Each search continues the cycle where the previous one ended. */

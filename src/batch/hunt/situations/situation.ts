@@ -63,6 +63,7 @@ export type EpisodeKind =
   | 'quorum'
   | 'catch-up'
   | 'operation'
+  | 'membership'
   | 'storage'
   | 'disk-error'
   | 'io';
