@@ -38,8 +38,8 @@ const interspersed = <T>(items: readonly T[], others: Iterator<T, undefined>, nt
   });
 
 /**
- * So many searches follow the first test. With the next one they have about every kind of episode,
- * and those find the common bugs of a server sooner than the tests of single situations do.
+ * The number of searches that follow the first test. With the next one they cover about a whole
+ * cycle, so that even a short hunt tries every kind of episode.
  */
 const leadingSearches = 3;
 

@@ -57,9 +57,8 @@ const stalls = [
 ];
 
 /**
- * In election timeouts: how long the last hang of an episode lasts, how much earlier the other
- * stalls must begin to be over by then, and the least duration of an episode that has time for
- * both.
+ * The last hang of an episode, in election timeouts. The other stalls begin at least `gap` earlier,
+ * so that they are over by then, and only an episode of `minEpisode` has time for both.
  */
 const lastHang = { length: 2, gap: 6, minEpisode: 12 };
 

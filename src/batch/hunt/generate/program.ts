@@ -50,7 +50,7 @@ function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   return faultSpaceOf(spec, kinds, electionTimeoutMs, []);
 }
 
-/** A few heartbeats fill this room, mostly within a message. It is prime, as few sizes are. */
+/** A few heartbeats fill this room. It is prime, so that it seldom ends between two messages. */
 const stalledBufferBytes = 211;
 
 /**
