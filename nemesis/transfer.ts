@@ -43,16 +43,19 @@ async function handOver(
   targets: readonly Node[],
   options: RequestOptions,
 ): Promise<Transferred> {
-  const [from] = await world.leaders();
+  const [leader] = await world.leaders();
   if (world.nodes.length === 1) throw new Unavailable('the leader is the only node');
-  const response = await operatorOf(world).handOver(
-    targets.find((node) => node !== from),
-    options,
-  );
+  const operator = operatorOf(world);
+  const target = targets.find((node) => node !== leader);
+  let response = await operator.handOver(target, options);
+  // The target may have won an election meanwhile.
+  if (target !== undefined && response.from === target)
+    response = await operator.handOver(undefined, options);
   if (response.kind === 'unconfirmed') {
     const message = `the cluster did not transfer leadership: ${response.why}`;
     throw withCode(response.code, new Unconfirmed(message));
   }
+  const from = response.from ?? leader;
   // A second status request could time out or fall into the next election, which does not undo the
   // transfer.
   const to = response.successor ?? (await world.leaders())[0];

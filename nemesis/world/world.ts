@@ -337,10 +337,13 @@ export interface Operator {
   /** Whether the node was asked to leave, with any outcome, and no return is confirmed. */
   mayHaveLeft?(node: Node): boolean;
   /**
-   * Transfers leadership to `to`, or to a node that the cluster chooses. `successor` is the new
-   * leader, if it was observed.
+   * Transfers leadership to `to`, or to a node that the cluster chooses. `from` and `successor`
+   * are the old and the new leader, if they were observed.
    */
-  handOver(to?: Node, options?: RequestOptions): Promise<Said & { readonly successor?: Node }>;
+  handOver(
+    to?: Node,
+    options?: RequestOptions,
+  ): Promise<Said & { readonly from?: Node; readonly successor?: Node }>;
   /**
    * Requests a transfer to this node without waiting for other requests, repeatedly until it is
    * confirmed, and once more after the signal is aborted.

@@ -202,7 +202,9 @@ export class UserOperator implements Operator {
     return this.#queued(options, async () => {
       const system = this.#system;
       if (system.transfer === undefined) throw new Unavailable('its adapter has no `transfer`');
-      const from = await this.#leader();
+      // An overlapping transfer is aimed at a moment, which an election would outlast.
+      const electionMs = options?.overlap ? 0 : this.#timing.patienceMs;
+      const from = await this.#awaitLeader(this.#time.nowMs() + electionMs);
       const target = to ?? this.#running().find((node) => node !== from);
       if (from === undefined || target === undefined) {
         return {
@@ -225,7 +227,7 @@ export class UserOperator implements Operator {
         return isDone ? undefined : { why: `${leader ?? 'nobody'} leads`, code: 'no-effect' };
       };
       const outcome = await this.#requestAndConfirm(request, mismatch, patienceMs);
-      return successor === undefined ? outcome : { ...outcome, successor };
+      return successor === undefined ? outcome : { ...outcome, from, successor };
     });
   }
 
@@ -263,8 +265,7 @@ export class UserOperator implements Operator {
       }
       if (this.#mayHaveStaleMembers) {
         // The next leader may still commit it.
-        while ((await this.#leader()) === undefined && this.#time.nowMs() < deadlineMs)
-          await this.#time.sleep(this.#timing.pauseMs);
+        await this.#awaitLeader(deadlineMs);
         await this.#time.sleep(this.#timing.rejoinMs);
       }
       await this.#refreshMembers();
@@ -299,6 +300,15 @@ export class UserOperator implements Operator {
   async #leader(): Promise<Node | undefined> {
     const leaders = await this.#cluster.leaders();
     return leaders.find((node) => this.#cluster.members.nodes.includes(node)) ?? leaders[0];
+  }
+
+  async #awaitLeader(deadlineMs: number): Promise<Node | undefined> {
+    for (;;) {
+      const leader = await this.#leader();
+      if (leader !== undefined || this.#time.nowMs() >= deadlineMs || this.#hasGivenUp)
+        return leader;
+      await this.#time.sleep(this.#timing.pauseMs);
+    }
   }
 
   /** Makes a change one node at a time, additions first. */

@@ -383,6 +383,28 @@ describe("an adapter's administrative operations", () => {
     assert.deepEqual([kind, detail], ['installed', { from: 'n1', to: 'n2' }]);
   });
 
+  it('wait for an election before a transfer, and move the leadership that results', async () => {
+    const transferAfter = (silentPolls, parameters = {}) => {
+      let polls = 0;
+      const { operator, leaders } = cluster(
+        (state) => ({
+          async transfer({ node }) {
+            state.leader = node;
+          },
+        }),
+        (leader) => (++polls > silentPolls ? [leader] : []),
+        { patienceMs: 60_000 },
+      );
+      const world = { nodes: ['n1', 'n2', 'n3'], operator, leaders };
+      return transfer.inject({ kind: 'transfer', ...parameters }, { world, targets: ['n1'] });
+    };
+    for (const silentPolls of [1, 2, 5]) {
+      const { detail } = await transferAfter(silentPolls);
+      assert.deepEqual(detail, { from: 'n1', to: 'n2' }, `${silentPolls} polls`);
+    }
+    await assert.rejects(transferAfter(5, { overlap: true }), /there is no leader/);
+  });
+
   it('revert a node on its second upgrade, and are unavailable unless declared', async () => {
     const upgraded = cluster(() => ({ upgrade: { program: './new' } })).operator;
     assert.deepEqual(await upgraded.reconfigure('n1'), { program: './new' });
