@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { exitCodes } from '#packages/core/errors';
+import { episodeMetrics } from '#packages/core/metrics/episodes';
 import { useBudgetClock } from '#src/batch/budget-clock';
 import { compare, planRounds } from '#src/batch/compare/compare';
 import { concludeAgain } from '#src/batch/compare/conclude-again';
@@ -63,6 +64,32 @@ describe('a comparison', () => {
   });
 
   const small = { nodes: 3, clients: 3, rate: 20, time: 3, seed: 1, world: 'sim' } as const;
+
+  it('reports the success and the latency around each fault, for both systems', async () => {
+    const faults = ['kill', 'partition'];
+    const schedule = faults.map((fault, i) => ({
+      at: 1200 + 3000 * i,
+      for: 800,
+      fault,
+      target: 'leader',
+    }));
+    const systems = ['raft', 'paxos'];
+    const { result } = await compare(
+      { ...small, systems, rounds: 1, clients: 6, rate: 60, time: 7, schedule },
+      { store, words: new PassThrough() },
+    );
+    const metrics = episodeMetrics.filter((metric) =>
+      /^(degraded|success|latency(Before|During|After)P50)/.test(metric),
+    );
+    assert.equal(metrics.length, 7);
+    for (const fault of faults) {
+      for (const metric of metrics) {
+        const row = result.table.find((one) => one.fault === fault && one.metric === metric);
+        const counts = systems.map((system) => row?.values[system]?.n);
+        assert.deepEqual(counts, [1, 1], `${metric} of ${fault}`);
+      }
+    }
+  });
 
   it('runs one system with different options, and can be reanalyzed', async () => {
     const systems = ['raft', 'raft:preVote=false,electionTimeoutMs=400'];

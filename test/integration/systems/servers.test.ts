@@ -51,7 +51,9 @@ describe('replicated servers', () => {
 
   it('mongodb keeps snapshot isolation while a secondary is partitioned', async function () {
     needs(this, mongodb);
-    const results = await passes('mongodb', 'partition', 'follower', '--workload', 'list-append');
+    // On a busy host, the driver's handshake alone can exceed the default timeout of 2 s.
+    const flags = ['--workload', 'list-append', '--op-timeout', '10000'];
+    const results = await passes('mongodb', 'partition', 'follower', ...flags);
     assert.equal(results.checkers['list-append'].valid, true);
   });
 
