@@ -20,6 +20,7 @@ import { tinyraftExtensionBugs } from './bugs/tinyraft-extensions.ts';
 import { tinyraftFeatureBugs } from './bugs/tinyraft-features.ts';
 import { tinyraftProtocolBugs } from './bugs/tinyraft-protocols.ts';
 import { tinyraftRecoveryBugs } from './bugs/tinyraft-recovery.ts';
+import { tinyraftRetryBugs } from './bugs/tinyraft-retries.ts';
 import { heldOutBugs } from './held-out/bugs.ts';
 import { heldOutServerBugs } from './held-out/servers.ts';
 
@@ -43,6 +44,7 @@ export const catalogue: readonly Bug[] = [
   ...tinyraftFeatureBugs,
   ...tinyraftProtocolBugs,
   ...tinyraftRecoveryBugs,
+  ...tinyraftRetryBugs,
   ...heldOutServerBugs,
 ];
 
