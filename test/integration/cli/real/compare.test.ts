@@ -1,4 +1,7 @@
-/** `dissent compare` end to end: identical faults, the metrics of real processes, and no leaked processes. */
+/**
+ * `dissent compare` end to end: identical faults, the metrics of real processes, and no leaked
+ * processes.
+ */
 
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
