@@ -7,13 +7,15 @@ import type { ShippedFault } from './fault.ts';
 import { linksAround, linkText, noLinks } from './links-around.ts';
 import { watchLinks } from './observe/network.ts';
 
+export const resetIntervalMs = { min: 50, max: 60_000 };
+
 const schema = z.strictObject({
   kind: z.literal('reset'),
   direction,
   everyMs: z
     .number()
-    .min(50)
-    .max(60_000)
+    .min(resetIntervalMs.min)
+    .max(resetIntervalMs.max)
     .default(500)
     .describe('The interval between resets, in ms.'),
 });

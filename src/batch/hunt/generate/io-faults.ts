@@ -7,6 +7,7 @@
  * `t` is the election timeout in ms.
  */
 
+import { resetIntervalMs } from '#nemesis/reset';
 import type { Schedule } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
@@ -47,7 +48,15 @@ const interruptedWrite: Draw = (random, at, { t }) => {
   ];
 };
 
+/** Connections are reset while they wait for a hung node, which then accepts dead ones. */
+const deadBacklog: Draw = (random, at, { t, nodes }) => {
+  const entry = { at, for: between(random, 2 * t, 3 * t), target: pick(random, nodes) };
+  const everyMs = Math.min(Math.max(t / 2, resetIntervalMs.min), resetIntervalMs.max);
+  return [pause, { kind: 'reset', direction: 'in', everyMs }].map((fault) => ({ ...entry, fault }));
+};
+
 const stalls = [
+  deadBacklog,
   hungLeader,
   interruptedWrite,
   hangAndReboot,
