@@ -16,14 +16,16 @@ const subject = { system, workload: 'register' };
 const seeds = Array.from({ length: 80 }, (_, i) => i + 1);
 
 const has = (name) => (spec) => spec.schedule.some(({ sequence }) => sequence === name);
-const [isStorage, isIo, isQuorum, isCatchUp, isConflict, hasDiskErrors] = [
+const ownKinds = [
   'storage',
   'io-faults',
-  'quorum-rounds',
   'catch-up',
   'conflict-rounds',
   'disk-error-rounds',
+  'reorder',
+  'quorum-rounds',
 ].map(has);
+const [isStorage, isIo, isCatchUp, isConflict, hasDiskErrors, isReorder] = ownKinds;
 
 describe("a server's search", () => {
   before(() => {
@@ -53,11 +55,7 @@ describe("a server's search", () => {
 
     it('of which most are small, and about half have only reactions', () => {
       const all = seeds.flatMap((seed) => episodesOf(subject, seed));
-      const episodes = all.filter(
-        (spec) =>
-          spec.sentinel &&
-          ![isStorage, isIo, isQuorum, isCatchUp, isConflict, hasDiskErrors].some((is) => is(spec)),
-      );
+      const episodes = all.filter((spec) => spec.sentinel && !ownKinds.some((is) => is(spec)));
       const share = (holds) => episodes.filter(holds).length / episodes.length;
       assert.ok(share(({ nodes }) => nodes === 3) > 0.5);
       const reactive = share(({ schedule }) =>
@@ -66,15 +64,14 @@ describe("a server's search", () => {
       assert.ok(reactive > 0.35 && reactive < 0.65, String(reactive));
     });
 
-    it('of every kind in the searches of any four consecutive election tests', () => {
-      const kinds = [isStorage, isIo, isQuorum, isCatchUp, isConflict, hasDiskErrors];
+    it('of every kind in the searches of any five consecutive election tests', () => {
       for (const from of [0, 1000, 2 ** 40]) {
         const searches = seeds
           .map((seed) => episodesOf(subject, from + seed))
           .filter(({ length }) => length);
-        for (let i = 4; i <= searches.length; i += 1) {
-          const episodes = searches.slice(i - 4, i).flat();
-          assert.ok(kinds.every((is) => episodes.some(is)));
+        for (let i = 5; i <= searches.length; i += 1) {
+          const episodes = searches.slice(i - 5, i).flat();
+          assert.ok(ownKinds.every((is) => episodes.some(is)));
           assert.ok(episodes.some(({ sentinel }) => !sentinel));
         }
       }
@@ -83,7 +80,7 @@ describe("a server's search", () => {
     it('of which three in each cycle interrupt writes, and end with a crash of all nodes', () => {
       for (const fixed of [{}, { time: 1 }, { time: 30 }, { nemesis: ['partition', 'kill'] }]) {
         const all = seeds.flatMap((seed) => episodesOf({ ...subject, ...fixed }, seed));
-        const episodes = all.slice(0, 4 * (fixed.nemesis ? 17 : 19)).filter(isStorage);
+        const episodes = all.slice(0, 4 * (fixed.nemesis ? 17 : 21)).filter(isStorage);
         assert.equal(episodes.length, 4 * 3);
         for (const { schedule, time } of episodes) {
           const { at, fault, target } = schedule.at(-1);
@@ -181,6 +178,23 @@ describe("a server's search", () => {
       }
     });
 
+    it("that reset a node's connections while they are held, if both faults are allowed", () => {
+      const reordering = (of) => seeds.flatMap((seed) => episodesOf(of, seed)).filter(isReorder);
+      const episodes = reordering(subject);
+      assert.deepEqual(new Set(episodes.map(({ preload }) => !preload)), new Set([true, false]));
+      const startOf = ({ at, on }) => at + (on?.delay ?? 0);
+      for (const { schedule } of episodes) {
+        const resets = schedule.filter(({ fault }) => fault.kind === 'reset');
+        const holds = schedule.filter(({ fault }) => fault.connections);
+        assert.ok(holds.length >= 3 && holds.length === resets.length);
+        for (const [i, held] of holds.entries()) {
+          const afterMs = startOf(resets[i]) - startOf(held);
+          assert.ok(resets[i].target === held.target && afterMs > 0 && afterMs < held.for);
+        }
+      }
+      assert.deepEqual(reordering({ ...subject, nemesis: ['partition', 'kill'] }), []);
+    });
+
     it('with padded values, if the server stores strings', () => {
       const sizesOf = (stringWorkloads) =>
         seeds
@@ -192,7 +206,7 @@ describe("a server's search", () => {
     });
 
     it('of which one in each cycle has no request before its first fault', () => {
-      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).slice(0, 4 * 19);
+      const episodes = seeds.flatMap((seed) => episodesOf(subject, seed)).slice(0, 4 * 21);
       const empties = episodes.filter(({ sentinel }) => !sentinel);
       assert.equal(empties.length, 4);
       for (const empty of empties) {

@@ -64,6 +64,12 @@ const bugs = {
         appendFileSync(segment, 'header', { flush: true });`,
     inStorage(({ on }) => on?.before === 'new'),
   ],
+  'late-append-truncates': [
+    '  if (fresh >= 0)',
+    `if (has('late-append-truncates') && fresh < 0 && m.entries.length > 0)
+      save({ after: prev, entries: m.entries });\n$&`,
+    ({ sequence, fault }) => sequence === 'reorder' && fault.kind === 'reset',
+  ],
   'snapshot=200 awaits-lost-snapshot': [
     '  busy.delete(peer);',
     "if (reply || prev >= snap.index || !has('awaits-lost-snapshot')) $&",

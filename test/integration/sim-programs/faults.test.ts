@@ -59,24 +59,29 @@ describe('faults of simulated programs', () => {
     assert.match(late.join(), /received \d{4} from n1/);
   });
 
-  it('delivers the held data of a killed process after that of its successor', async () => {
-    const spec = await probeTest({
-      kind: 'partition',
-      direction: 'out',
-      connections: 'established',
+  for (const fault of [
+    { kind: 'kill' },
+    { kind: 'reset', direction: 'out' },
+    { kind: 'reset', direction: 'both' },
+  ])
+    it(`delivers held data after that of the next connection, despite ${JSON.stringify(fault)}`, async () => {
+      const spec = await probeTest({
+        kind: 'partition',
+        direction: 'out',
+        connections: 'established',
+      });
+      const closing = { at: 1500, for: 50, target: 'n1', fault };
+      const { events } = await runProgram({
+        spec: { ...spec, schedule: [...spec.schedule, closing] },
+        stopsAtCrash: false,
+        logsEvents: true,
+      });
+      const received = events.filter(
+        ({ node, text, timeNs }) => node === 'n2' && timeNs > 1010e6 && /^received.*n1/.test(text),
+      );
+      assert.ok(received[0].timeNs > 1500e6 && received[0].timeNs < 1900e6);
+      assert.ok(received.find(({ text }) => text.includes(' 1000 ')).timeNs >= 2000e6);
     });
-    const kill = { at: 1500, for: 50, target: 'n1', fault: { kind: 'kill' } };
-    const { events } = await runProgram({
-      spec: { ...spec, schedule: [...spec.schedule, kill] },
-      stopsAtCrash: false,
-      logsEvents: true,
-    });
-    const received = events.filter(
-      ({ node, text, timeNs }) => node === 'n2' && timeNs > 1010e6 && /^received.*n1/.test(text),
-    );
-    assert.ok(received[0].timeNs > 1550e6 && received[0].timeNs < 1900e6);
-    assert.ok(received.find(({ text }) => text.includes(' 1000 ')).timeNs >= 2000e6);
-  });
 
   it('skips a hold that delayed nothing, and refuses one without simulated sockets', async () => {
     const spec = await probeTest({ kind: 'partition', direction: 'out', connections: 'one' });

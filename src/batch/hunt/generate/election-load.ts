@@ -54,6 +54,8 @@ const profiles: Readonly<Record<EpisodeKind, Profile>> = {
   storage: lastingWrites,
   // Each error must meet a write.
   'disk-error': { ...lastingWrites, rates: [4] },
+  // Each hold must meet a request.
+  reorder: { ...lastingWrites, rates: [4], readShare: 0.3 },
   // The bursts decide how many entries conflict, and each entry of a deposed leader blocks a
   // client. A leader without requests has only entries of earlier terms.
   conflict: { ...lastingWrites, leaderBursts: [0, 1, 1, 3, 8, 8], clients: 2 },

@@ -34,6 +34,7 @@ import type { Plan } from './plan.ts';
 import { preloadOf } from './preloads.ts';
 import { quorumFaults } from './quorum-episode.ts';
 import { reactions } from './reactions.ts';
+import { reorderFaults } from './reorder-episode.ts';
 import { between } from './sampling.ts';
 import type { Faults, Timing } from './sequence.ts';
 import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
@@ -215,6 +216,7 @@ function drawnFaults(random: Random, space: FaultSpace, layout: Layout): Faults 
     return conflictFaults(random, space, fixedMs, maxDurationMs);
   if (episode === 'quorum' && hasReplicas(space)) return quorumFaults(random, space, fixedMs);
   if (episode === 'catch-up' && hasReplicas(space)) return catchUpFaults(random, space, layout);
+  if (episode === 'reorder' && canIsolate(space)) return reorderFaults(random, space, layout);
   return protocolFaults(random, space, layout);
 }
 
@@ -225,6 +227,7 @@ const needFastLinks: readonly Layout['episode'][] = [
   'catch-up',
   'operation',
   'disk-error',
+  'reorder',
 ];
 
 /** Draws the faults of a test, and makes its links slow from the end of its preload on. */

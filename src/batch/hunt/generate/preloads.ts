@@ -28,6 +28,9 @@ const longBacklogs = [...Array<number>(15).fill(340), 1350];
 /** The range of a backlog if the server's limits are at their lowest. */
 const shortBacklog = { min: 8, max: 32 };
 
+/** A backlog is costly, so only one reorder episode in this many has a catch-up. */
+const reorderedBacklogOneIn = 3;
+
 /** The time in ms that an operation may take beside its sync. */
 const operationMs = 5;
 
@@ -39,7 +42,8 @@ export function preloadOf(
   t: number,
 ): TestSpec['preload'] {
   const isLowered = hasLowerLimits(subject, space);
-  if (test.episode === 'catch-up') {
+  const isReordered = test.episode === 'reorder' && turn % reorderedBacklogOneIn === 1;
+  if (test.episode === 'catch-up' || isReordered) {
     const operations = isLowered
       ? between(random, shortBacklog.min, shortBacklog.max)
       : stratified(longBacklogs, turn, 'backlogs');

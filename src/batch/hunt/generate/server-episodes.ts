@@ -33,6 +33,7 @@ const cycle = [
   'membership',
   'storage',
   'quorum',
+  'reorder',
   'catch-up',
   'protocol',
   'io',
@@ -48,6 +49,7 @@ const cycle = [
   'conflict',
   'catch-up',
   'storage',
+  'reorder',
   'protocol',
   'membership',
   'io',
@@ -178,6 +180,7 @@ const generators = {
   membership: membershipEpisode,
   storage: storageEpisode,
   'disk-error': withFixedMembers('disk-error'),
+  reorder: withFixedMembers('reorder'),
   io: withFixedMembers('io'),
 } satisfies Record<Kind, Generate>;
 
@@ -195,6 +198,7 @@ export function hasEpisodes(subject: ProbedSubject): boolean {
 function isPossible(kind: Kind, { kinds, required }: Plan): boolean {
   if (kind === 'storage') return crashKinds.some((crash) => kinds.includes(crash.kind));
   if (kind === 'disk-error') return kinds.includes('disk');
+  if (kind === 'reorder') return kinds.includes('partition') && kinds.includes('reset');
   const hasOperations = required.includes('operations');
   if (kind === 'membership') return hasOperations && kinds.includes('membership');
   return kind !== 'operation' || hasOperations;

@@ -66,6 +66,7 @@ export type EpisodeKind =
   | 'membership'
   | 'storage'
   | 'disk-error'
+  | 'reorder'
   | 'io';
 
 /** The parts of a test that are fixed to reach one situation. Whatever it omits is random. */

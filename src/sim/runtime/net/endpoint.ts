@@ -273,6 +273,24 @@ export class Endpoint implements Sender, TimedConnection {
     this.fail('ECONNRESET');
   }
 
+  /**
+   * An end whose data is held fails at once, and its peer only after it has received that data. The
+   * messages of the next connection thus overtake those of this one.
+   */
+  reset(): void {
+    const held = [this, this.peer ?? this].find((end) => end.#hasHeldData);
+    if (held === undefined) return this.sever();
+    if (held.error !== undefined) return;
+    held.#send({ kind: 'reset' });
+    held.timeouts.stop();
+    held.error = 'ECONNRESET';
+    held.wake();
+  }
+
+  get #hasHeldData(): boolean {
+    return this.#holds > 0 && this.#flying.some(({ payload }) => payload.kind === 'data');
+  }
+
   hold(): () => void {
     this.#holds += 1;
     this.updateWindow();

@@ -24,6 +24,8 @@ export interface Sender {
   retime(): void;
   /** Resets both ends at once. */
   sever(): void;
+  /** The same, except that the reset does not overtake held data. */
+  reset(): void;
 }
 
 const jitterSalt = 2;
@@ -98,12 +100,17 @@ export class Route {
     this.cut = cut;
     this.quality = quality;
     this.#freeNs = 0;
-    if (breaks) this.break();
+    if (breaks) this.#breakAll('sever');
     for (const sender of this.senders) sender.retime();
   }
 
+  /** The fault `reset`, which unlike a cut discards no held data. */
   break(): void {
+    this.#breakAll('reset');
+  }
+
+  #breakAll(way: 'sever' | 'reset'): void {
     this.severed += this.senders.size;
-    for (const sender of this.senders) sender.sever();
+    for (const sender of this.senders) sender[way]();
   }
 }
