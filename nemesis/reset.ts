@@ -27,7 +27,7 @@ export const reset: ShippedFault<Reset> = {
   schema,
   group: 'links',
   storageEffect: () => 'none',
-  sentence: ({ who }) => `the connections of ${who} are reset repeatedly`,
+  sentence: ({ who }) => `the connections of ${who} are reset`,
   plans: (nodes, random) => {
     const everyMs = 200 + random.below(801);
     return plansAround(nodes, (way) => schema.parse({ kind: 'reset', direction: way, everyMs }));

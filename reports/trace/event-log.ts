@@ -9,6 +9,9 @@ import { loadRemarks } from '#packages/core/metrics/open-loop';
 import { shorten, show } from '../kit/text.ts';
 import type { Change } from './change.ts';
 
+/** How the text of a `process` event begins if a stalled connection has filled its buffers. */
+export const fullBuffersPrefix = 'has filled its buffers to ';
+
 /**
  * The events of a program's own clients. A `call` is a message from or to one, and a `late-call`
  * its arrival after its connection has broken. The text of a `request` is a JSON list of its

@@ -100,7 +100,27 @@ const abortedIn = (faults: readonly FaultFigures[], [fromMs, toMs]: Interval): F
     (one) => one.outcome.kind === 'aborted' && onsetMs(one) <= toMs && one.endMs >= fromMs,
   );
 
-function faultSteps(faults: readonly FaultFigures[], toMs: number): EvidenceStep[] {
+/**
+ * An omitted fault that hit the same nodes while this one lasted. It is over before the harm, but
+ * changes what this one does: a reset reorders held messages, and a power loss ends a pause.
+ */
+function nestedText(fault: FaultFigures, omitted: readonly FaultFigures[]): string {
+  const nested = omitted.find(
+    ({ outcome, startMs, resolved }) =>
+      outcome.kind === 'installed' &&
+      startMs >= fault.startMs &&
+      startMs < fault.endMs &&
+      resolved.join() === fault.resolved.join(),
+  );
+  return nested ? ` At ${duration(nested.startMs)}, ${plain(firingInWords(nested))}.` : '';
+}
+
+function faultSteps(
+  faults: readonly FaultFigures[],
+  all: readonly FaultFigures[],
+  toMs: number,
+): EvidenceStep[] {
+  const omitted = all.filter((one) => !faults.includes(one) && one.startMs <= toMs);
   const rest = faults.length - most.faults;
   return faults.slice(0, most.faults).map((fault, i) => {
     const more =
@@ -114,7 +134,7 @@ function faultSteps(faults: readonly FaultFigures[], toMs: number): EvidenceStep
     const { mode, change } = Object(fault.parameters);
     const isLasting = (fault.kind === 'clock' && mode === 'jump') || change === 'erase';
     const until = isLasting ? '' : ` until ${duration(fault.endMs)}`;
-    const text = `Fault${isInjected ? until : ` ${attempt}`}: ${plain(firingInWords(fault))}.${more}`;
+    const text = `Fault${isInjected ? until : ` ${attempt}`}: ${plain(firingInWords(fault))}.${nestedText(fault, omitted)}${more}`;
     return { kind: 'fault', timeMs: isInjected ? fault.startMs : onsetMs(fault), text };
   });
 }
@@ -351,7 +371,7 @@ export function stepsOf(harm: Harm, facts: RecordedFacts): EvidenceStep[] {
   const leadUp = leadUpSteps(harm, events, facts.outliers);
   const isNew = ({ text }: EvidenceStep): boolean => leadUp.every((one) => one.text !== text);
   return [
-    ...faultSteps(near, toMs),
+    ...faultSteps(near, faults, toMs),
     ...leaderSteps(facts, [sinceMs, toMs]),
     ...leadUp,
     ...eventSteps(earlier, [sinceMs, toMs], harm).filter(isNew),

@@ -386,6 +386,20 @@ describe('the impact and evidence of a failure', () => {
     assert.match(stepsOf(harm, factsOf(faults, [], 1100)).at(-1).text, /stream not found$/);
   });
 
+  it('names an earlier fault that hit the same nodes during a fault of the evidence', () => {
+    const reset = fault('reset', 200, 201);
+    const textWith = (nested) =>
+      stepsOf(
+        { kind: 'other', betweenMs: [500, 900] },
+        factsOf([fault('pause', 100, 600), nested], [], 1000),
+      )
+        .map(({ text }) => text)
+        .join();
+    assert.match(textWith(reset), /^Fault until 600 ms: [^.]*\. At 200 ms, [^.]*reset[^.]*\.$/);
+    for (const other of [{ resolved: ['n2'] }, { startMs: 50 }, { outcome: { kind: 'skipped' } }])
+      assert.doesNotMatch(textWith({ ...reset, ...other }), /reset/);
+  });
+
   it('counts the acknowledged elements of a set as unreadable only if nothing succeeded later', () => {
     const extentOf = (...later) =>
       harmOfStall(

@@ -102,7 +102,7 @@ describe('the lead-up to a failure', () => {
     ]);
     const sim = { stepLoop: {}, network: { lateDuplicates: 1, stragglerMs: { mean: 1 } } };
     assert.deepEqual(
-      [list, []].map((events) => withBackgroundFaults([], { sim }, events).length),
+      [list, []].map((events) => withBackgroundFaults([], { sim }, { list: events }).length),
       [1, 0],
     );
   });

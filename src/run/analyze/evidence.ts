@@ -258,7 +258,7 @@ export async function explainRun(
     ...causeSteps(results, harmTimeMs(harm, results, recorded)),
     ...(threads ? threadSteps(threads) : []),
   ].sort((a, b) => a.timeMs - b.timeMs);
-  const steps = withBackgroundFaults(observed, spec, list);
+  const steps = withBackgroundFaults(observed, spec, { ...events, list });
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
   const advice = adviceFor(recorded, results, harm, own?.advice ?? ofStall.advice);
   const evidence = { headline, harm, steps, ...withoutUndefined({ ...advice, liveness }) };

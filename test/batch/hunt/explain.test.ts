@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ReportData } from '#reports/run/types';
+import { fullBuffersPrefix } from '#reports/trace/event-log';
 import { defaultSimOptions } from '#src/batch/hunt/builtin/simulator';
 import { explain, pageFrom } from '#src/batch/hunt/repro/explain';
 import { type Repro, reproOf, scripted } from '#src/batch/hunt/repro/repro';
@@ -111,7 +112,10 @@ describe('the HTML report of a repro', function () {
       )
         .map(({ text }) => text)
         .join();
-    assert.match(textsWith({ stalledBufferBytes: 9 }), /stalls takes only 9 more bytes/);
+    assert.match(
+      textsWith({ stalledBufferBytes: 9 }),
+      /stalled connection takes only 9 more bytes/,
+    );
     assert.equal(textsWith({ stalledBufferBytes: 0 }), '');
     assert.match(
       textsWith({ transport: 'datagram', loss: 0.15, stragglers: 0.02 }),
@@ -122,6 +126,27 @@ describe('the HTML report of a repro', function () {
     const lossy = { ...sim, network: { ...sim.network, loss: 1e-6 } };
     const { results } = await explain({ ...repro, spec: { ...repro.spec, sim: lossy } }, '', true);
     assert.match(results.evidence.steps[0].text, /^Background faults: .*0.0001 % are lost/);
+  });
+
+  it('names the last connection that filled its buffers, and omits buffers that never filled', () => {
+    const sim = { network: { ...defaultSimOptions.network, stalledBufferBytes: 9 } };
+    const harm = { kind: 'log', timeMs: 30, text: 'panic' };
+    const textsAfter = (...times) => {
+      const filled = (timeMs) => ({
+        kind: 'process',
+        node: 'n1',
+        timeMs,
+        text: `${fullBuffersPrefix}n2`,
+      });
+      const steps = withBackgroundFaults(
+        [harm],
+        { sim },
+        { list: times.map(filled), isPartial: false },
+      );
+      return steps.map(({ timeMs, text }) => `${timeMs} ${text.split('.')[0]}`);
+    };
+    assert.deepEqual(textsAfter(10, 20, 40), ['20 n1 has filled its buffers to n2', '30 panic']);
+    assert.deepEqual(textsAfter(40), ['30 panic']);
   });
 
   it('begins with the kills in the first start, whatever else it has', () => {

@@ -3,6 +3,7 @@
  * process is paused or dead.
  */
 
+import { fullBuffersPrefix } from '#reports/trace/event-log';
 import type { VirtualProcess } from '../kernel/process.ts';
 import type { Route, Sender } from './route.ts';
 import { type Segmentation, segmentGapNs } from './segmentation.ts';
@@ -124,7 +125,7 @@ export class Endpoint implements Sender, TimedConnection {
     simulation.note(this.#key, bytes);
     this.#unreadBytes += bytes.length;
     if (this.#stalledBytes !== undefined && this.isWindowFull)
-      simulation.record?.(this.route.from, 'process', `its buffers to ${this.route.to} are full`);
+      simulation.record?.(this.route.from, 'process', fullBuffersPrefix + this.route.to);
     const size = this.route.quality.sliceBytes ?? readBytes;
     // Without latency, a provisional write arrives just before it is committed.
     let earlyBytes = 0;
