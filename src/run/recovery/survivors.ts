@@ -121,6 +121,9 @@ export async function probeSurvivors(early: Recovery, nemesis: Nemesis): Promise
     await retryEach({ ...patient, core: { ...core, nodes } }, 'outage', requests);
   } finally {
     if (!core.signal.aborted) {
+      // The stall may end with the outage.
+      const dump = early.dumpIfStalled();
+      if (dump) await dump;
       remark(ended);
       await processes.release(owner);
     }

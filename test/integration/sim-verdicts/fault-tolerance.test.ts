@@ -12,6 +12,7 @@ import { runInMemory } from '#src/run/run-in-memory';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { readThreads } from '#src/run/threads/file';
 import { huntReportText } from '#test/support/hunt-report';
 import { useWarmWorker } from '#test/support/warm-worker';
 import { fixture, temporaryStore, workload } from './support.ts';
@@ -146,6 +147,17 @@ describe('fault tolerance', () => {
     schedule.push({ ...schedule[0], at: 600, fault: { kind: 'kill' } });
     assert.equal(await verdictOf(system, 'none', request), 'passed');
   });
+
+  for (const check of ['survivors', 'pauses'])
+    it(`dumps the threads before the outage of ${check} ends, which may end the stall`, async () => {
+      const schedule = [{ at: 500, for: 60_000, fault: { kind: 'pause' }, target: 'n3' }];
+      const request = { schedule, finalChecks: [check], recoveryTimeoutMs: 5000 };
+      const spec = specOf(await systemWith(), 'waits-for-all', request);
+      const { folder } = await runTest(spec, { store: store() });
+      const lines = readFileSync(join(folder, 'history.jsonl'), 'utf8').trim().split('\n');
+      const resumed = lines.map((line) => JSON.parse(line)).findLast(({ f }) => f === 'outage');
+      assert.equal(readThreads(folder, 'recovery').timeMs, resumed.time / 1e6);
+    });
 
   it('does not blame a follower whose clients look for the leader at a paused node', async () => {
     const system = await systemWith('tolerates: backups');
