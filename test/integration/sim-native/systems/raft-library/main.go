@@ -79,7 +79,7 @@ func start(init message) *node {
 
 func (n *node) receive(m message) {
 	if m.Body.Raft != nil {
-		_ = n.raft.Step(*m.Body.Raft) // An error means that Raft dropped the message.
+		_ = n.raft.Step(m.Body.Raft) // An error means that Raft dropped the message.
 	} else if n.raft.Propose(must(json.Marshal(m))) == nil {
 		n.waiting[m.Src] = m.Body.ID
 	} else {
@@ -93,7 +93,7 @@ func (n *node) advance(ready raft.Ready) {
 		n.wal.save(record{n.raft.BasicStatus().HardState, ready.Entries})
 	}
 	for _, m := range ready.Messages {
-		n.send(n.members[m.To-1], object{"type": m.Type.String(), "raft": m})
+		n.send(n.members[m.GetTo()-1], object{"type": m.GetType().String(), "raft": m})
 	}
 	for _, entry := range ready.CommittedEntries {
 		if len(entry.Data) > 0 {

@@ -16,19 +16,21 @@ type wal struct {
 }
 
 type record struct {
-	State   raftpb.HardState
-	Entries []raftpb.Entry
+	State   *raftpb.HardState
+	Entries []*raftpb.Entry
 }
 
 func openWAL(dir string, members int) *wal {
 	file := must(os.OpenFile(filepath.Join(dir, "wal"), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644))
 	w := &wal{file, raft.NewMemoryStorage()}
 	// Every node starts from an empty snapshot that lists the members.
-	initial := raftpb.SnapshotMetadata{Index: 1, Term: 1}
+	initial := &raftpb.SnapshotMetadata{
+		Index: new(uint64(1)), Term: new(uint64(1)), ConfState: &raftpb.ConfState{},
+	}
 	for i := range members {
 		initial.ConfState.Voters = append(initial.ConfState.Voters, uint64(i+1))
 	}
-	check(w.storage.ApplySnapshot(raftpb.Snapshot{Metadata: initial}))
+	check(w.storage.ApplySnapshot(&raftpb.Snapshot{Metadata: initial}))
 	var intact int64
 	for records := json.NewDecoder(file); ; intact = records.InputOffset() {
 		var r record
