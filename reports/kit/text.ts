@@ -104,3 +104,7 @@ export function withMargin(
     ? `${write(mean)} (0 to ${write(mean + margin)})`
     : `${write(mean)} ± ${write(margin)}`;
 }
+
+/** Joins the lines of a message with semicolons, or with a space after a colon. */
+export const joinedLines = (text: string): string =>
+  text.replace(/:\n\s*/g, ': ').replace(/\n\s*/g, '; ');

@@ -167,10 +167,16 @@ export class Exchange {
     return { response, value: needsResult ? numberIn(f, update, response, values) : null };
   }
 
-  async delete(request: ClientRequest, key: string): Promise<Response> {
+  /** A wrong path yields 404 too. Until a delete has succeeded, `verifyPath` must make one. */
+  async delete(
+    request: ClientRequest,
+    key: string,
+    verifyPath?: () => Promise<unknown>,
+  ): Promise<Response> {
     const { kind, response } = await this.#send('delete', request, this.#values({ key }));
-    // A wrong path yields 404 too.
-    const isMissing = isBareNotFound(request, response) && this.#seen.hasSucceeded('delete');
+    const isNotFound = kind === 'error' && isBareNotFound(request, response);
+    if (isNotFound && !this.#seen.hasSucceeded('delete')) await verifyPath?.();
+    const isMissing = isNotFound && this.#seen.hasSucceeded('delete');
     if (kind === 'error' && !isMissing) throw new Error(excerpt(response));
     if (kind === 'ok' && this.#trustsStatus(request))
       this.#refuseErrorBody('delete', response, true);

@@ -70,7 +70,10 @@ export class Keys {
   }
 
   async delete(request: ClientRequest, key: string): Promise<void> {
-    this.last = await this.#exchange.delete(request, key);
+    const deleteProbe = async () => this.#exchange.delete(request, await this.#writeProbe(key));
+    this.last = await this.#exchange.delete(request, key, () =>
+      deleteProbe().catch(ignoreTransient),
+    );
   }
 
   /** `value` is what reads must return afterwards: "", or null. */

@@ -11,6 +11,7 @@ import {
   Interrupted,
   Undecided,
 } from '#packages/core/errors';
+import { joinedLines } from '#reports/kit/text';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Attempt } from './attempt.ts';
 import { factsOf } from './search-coverage.ts';
@@ -33,7 +34,7 @@ export function unfinished(
   const isExpected = error instanceof HarnessFailure || error instanceof BadInput;
   const harnessError = isExpected ? error.message : String(Object(error).stack ?? error);
   const isHarnessFault = !(error instanceof GlueFailure);
-  const reason = `${isHarnessFault ? 'the harness failed: ' : ''}${harnessError.replace(/\n\s*/g, '; ')}`;
+  const reason = `${isHarnessFault ? 'the harness failed: ' : ''}${joinedLines(harnessError)}`;
   const verdict = { kind: 'undecided', reason } as const;
   const facts = factsOf({ spec, outcome: { verdict, history: [], claims: [] } }, subject);
   return {

@@ -3,6 +3,7 @@
 import { perCommand } from '#packages/core/command-scope';
 import { Undecided } from '#packages/core/errors';
 import { invocation } from '#packages/core/invocation';
+import { joinedLines } from '#reports/kit/text';
 import type { FoundBy } from '../../run/analyze/verdict.ts';
 import type { SimulatedRun } from '../../run/execute/simulated-run.ts';
 import type { SimulatedOutcome } from '../../run/outcome.ts';
@@ -177,7 +178,7 @@ async function outcomeOf(
  */
 export function inconclusive(error: unknown): SimulatedOutcome {
   if (!(error instanceof Undecided)) throw error;
-  const reason = error.message.replace(/\n\s*/g, '; ');
+  const reason = joinedLines(error.message);
   return {
     verdict: { kind: 'undecided', reason },
     history: [],

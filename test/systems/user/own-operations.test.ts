@@ -52,8 +52,10 @@ describe('a YAML client', () => {
 
   it('takes 404 for the delete of a missing key only once the path has worked', async () => {
     const { last } = await open({ ...plain, delete: { DELETE: '/{key}' } });
-    await assert.rejects(last(remove), /404/);
+    assert.equal(await last(remove, read), null);
     assert.equal(await last(write, remove, remove, read), null);
+    const misrouted = await open({ ...plain, delete: { DELETE: '/typo/{key}' } });
+    await assert.rejects(misrouted.last(write, remove), /404/);
   });
 
   const deleting = { ...plain, delete: { DELETE: '/{key}' } };
