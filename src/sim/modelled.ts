@@ -35,6 +35,7 @@ const withDatagrams = [
 
 const ofPrograms = [
   ...everywhere,
+  'disk.cutWrites',
   'goroutines',
   'followsEvents',
   'stopsAtAnomaly',

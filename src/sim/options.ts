@@ -141,6 +141,11 @@ export const environmentSchema = z.strictObject({
       maxTransferMs: ms
         .exactOptional()
         .describe('maximum time that `bytesPerSecond` adds to one write or fsync'),
+      cutWrites: share
+        .exactOptional()
+        .describe(
+          'fraction of `torn` power losses that leave the beginning of a write and all before it, which is otherwise a rare outcome',
+        ),
     })
     .prefault({}),
   goroutines: goroutinesSchema

@@ -14,7 +14,7 @@ import {
   type Stamp,
   writeBackMs,
 } from './profile.ts';
-import { UndoLog } from './undo-log.ts';
+import { type LossKind, UndoLog } from './undo-log.ts';
 import type { Change, Step } from './undo-steps.ts';
 
 /** The file system whose durability is modelled. */
@@ -174,9 +174,9 @@ export class CrashModel<Inode> {
   }
 
   /** Applies a power loss that happened at `atMs`. Afterwards everything is durable. */
-  losePower(how: 'lost' | 'torn', random: Random, atMs = this.#host.nowMs()): Loss {
+  losePower(how: LossKind, random: Random, atMs = this.#host.nowMs()): Loss {
     this.#expire(atMs);
-    if (how === 'torn') this.#persistSomeOperations(random);
+    if (how !== 'lost') this.#persistSomeOperations(random);
     const unsynced: LostWrites[] = [];
     const failed: LostWrites[] = [];
     for (const [file, log] of this.#files) {

@@ -3,10 +3,14 @@
 import { pick, type Random } from '../../seeded-random/random.ts';
 import { FailedPages, pageBytes } from './failed-pages.ts';
 import type { Covers, Stamp } from './profile.ts';
-import { type Change, type Step, undoAll, undoTorn, write } from './undo-steps.ts';
+import { type Change, type Step, undoAfterCut, undoAll, undoTorn, write } from './undo-steps.ts';
 
+const sectorBytes = 512;
 /** A write tears at the disk's sectors or at the cache's pages. */
-const tearUnits = [512, pageBytes];
+const tearUnits = [sectorBytes, pageBytes];
+
+/** `cut` is `torn` with writeback in order, so that a file keeps the beginning of a write. */
+export type LossKind = 'lost' | 'torn' | 'cut';
 
 const savedBytesOf = ({ replaced }: Change): number =>
   replaced.reduce((sum, { bytes }) => sum + bytes.length, 0);
@@ -77,12 +81,13 @@ export class UndoLog {
   }
 
   /** The steps of a power loss. The log must not be used for further changes. */
-  lose(how: 'lost' | 'torn', random: Random): readonly Step[] {
+  lose(how: LossKind, random: Random): readonly Step[] {
     if (how === 'lost') return [...undoAll(this.#changes), ...this.failed.extents.map(write)];
     // A failed page that is dirty again counts as written back, so that no sector mixes two
     // versions.
     for (const change of this.#changes) this.failed.supersede(change);
-    const torn = undoTorn(this.#changes, pick(random, tearUnits), random);
+    const cut = how === 'cut' ? undoAfterCut(this.#changes, sectorBytes, random) : undefined;
+    const torn = cut ?? undoTorn(this.#changes, pick(random, tearUnits), random);
     return [...torn, ...this.failed.extents.map(write)];
   }
 

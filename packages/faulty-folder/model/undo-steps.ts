@@ -7,7 +7,7 @@
  * that it has had since the sync.
  */
 
-import type { Random } from '../../seeded-random/random.ts';
+import { pick, type Random } from '../../seeded-random/random.ts';
 
 export interface Extent {
   readonly offset: number;
@@ -75,6 +75,27 @@ export function undoTorn(
   const interrupted = changes[survivors];
   if (interrupted !== undefined) steps.push(resize(sizeDuring(interrupted, sectorBytes, random)));
   return steps;
+}
+
+/**
+ * The outcome of `undoTorn` in which writeback is in order, and ends within a write. Undefined if no
+ * write spans two sectors.
+ */
+export function undoAfterCut(
+  changes: readonly Change[],
+  sectorBytes: number,
+  random: Random,
+): readonly Step[] | undefined {
+  const cuts = changes.flatMap((change, n) =>
+    [...blocksOf(change, sectorBytes)].slice(1).map(([, from]) => ({ change, n, from })),
+  );
+  if (cuts.length === 0) return undefined;
+  const { change, n, from } = pick(random, cuts);
+  return [
+    ...undoAll(changes.slice(n + 1)),
+    write(overwritten(change, from, change.offset + change.length)),
+    resize(Math.max(change.sizeBefore, from)),
+  ];
 }
 
 /** An append that was partly written back ends at a sector boundary. */

@@ -150,7 +150,7 @@ export class ProgramNode implements SimProcess {
     this.#isPaused = false;
     // From now on it is down because of the kill, so the end of a disk fault must not restart it.
     if (this.end?.cause === 'injected' && !this.end.isForGood) this.end = undefined;
-    return this.disk.crash(unsynced);
+    return this.disk.crash(unsynced, this.#simulation.environment.disk.cutWrites);
   }
 
   terminate(graceMs: number): Promise<string> {

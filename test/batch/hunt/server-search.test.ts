@@ -149,6 +149,7 @@ describe("a server's search", () => {
     it('that write before a storage episode interrupts anything but a new disk call', () => {
       const storage = seeds.flatMap((seed) => episodesOf(subject, seed)).filter(isStorage);
       assert.ok(storage.length > 10);
+      assert.ok(storage.every(({ sim }) => sim.disk.cutWrites > 0));
       for (const { schedule, preload } of storage)
         assert.ok(
           schedule.every(({ at, on }) => (on?.before === 'new' ? at > 0 : at >= preload.ms)),

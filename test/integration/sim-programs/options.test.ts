@@ -51,6 +51,7 @@ const checks = [
   'auditsRecovery',
   'clientRestartMs',
   'continuesPast',
+  'disk.cutWrites',
   'followsEvents',
   'maxPollMs',
   'minimalFinalPhase',

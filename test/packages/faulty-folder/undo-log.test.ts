@@ -7,6 +7,7 @@ import { UndoLog } from '#packages/faulty-folder/model/undo-log';
 import {
   type Change,
   type Step,
+  undoAfterCut,
   undoAll,
   undoTorn,
 } from '#packages/faulty-folder/model/undo-steps';
@@ -109,6 +110,24 @@ describe('the undo log of a file', () => {
         assert.equal(log.changes.length, contents.length - 1);
       }),
       { numRuns: 500 },
+    );
+  });
+
+  it('cut: the file has every change before some write, and that write up to a sector', async () => {
+    await fc.assert(
+      fc.property(fc.array(act, { maxLength: 12 }), fc.integer(), (acts, seed) => {
+        const { log, contents } = runAll(acts);
+        const outcomes = log.changes.flatMap(({ offset, length }, n) =>
+          Array.from({ length }, (_, kept) => offset + kept)
+            .filter((end) => end > offset && end % sectorBytes === 0)
+            .map((end) => written(contents[n], offset, contents[n + 1].subarray(offset, end))),
+        );
+        const steps = undoAfterCut(log.changes, sectorBytes, stream(seed, 'cut'));
+        assert.equal(steps === undefined, outcomes.length === 0);
+        const cut = steps && applied(contents.at(-1), steps);
+        assert.ok(!cut || outcomes.some((one) => one.equals(cut)));
+      }),
+      { numRuns: 300 },
     );
   });
 

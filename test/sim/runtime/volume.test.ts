@@ -52,6 +52,21 @@ describe('a simulated disk', () => {
     assert.deepEqual(calls, [['write', 'wal/log']]);
   });
 
+  it('leaves the beginning of a write in the given fraction of torn power losses', () => {
+    const record = 'x'.repeat(600);
+    const cutsAt = (share) =>
+      Array.from({ length: 100 }, (_, key) => {
+        const { volume, write, sync, files } = disk(key);
+        write('log', '');
+        sync('log');
+        write('log', record);
+        volume.crash('torn', share);
+        return files().log;
+      }).filter((left) => left === record.slice(0, 512)).length;
+    assert.equal(cutsAt(1), 100);
+    assert.ok(cutsAt(0) < 10 && cutsAt(0.5) > 35 && cutsAt(0.5) < 65);
+  });
+
   it('keeps unsynced writes after a kill, but not after a power loss', () => {
     const { volume, write, sync, files } = disk();
     write('log', 'synced');

@@ -53,17 +53,23 @@ function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
 /** A few heartbeats fill this room. It is prime, so that it seldom ends between two messages. */
 const stalledBufferBytes = 211;
 
+/** The fraction of an episode's torn writes that leave a log with the beginning of a record. */
+const cutWrites = 0.5;
+
 /**
  * Draws the latencies of the network and the disks. Only some tests split small messages between
  * nodes, because that costs a further read for each.
  */
-const drawEnvironment = (random: Random, { has, subject }: Plan) => ({
+const drawEnvironment = (random: Random, { has, subject, test }: Plan) => ({
   network: {
     latencyMs: { min: 0.1, mean: pick(random, [0.3, 1, 2, 10]) },
     ...(has('split-messages') && { segmentBytes: 1 }),
     ...(has('full-buffers') && hasOwnIo(subject.system) && { stalledBufferBytes }),
   },
-  disk: { fsyncMs: { min: 0.2, mean: pick(random, [0.6, 2, 10]) } },
+  disk: {
+    fsyncMs: { min: 0.2, mean: pick(random, [0.6, 2, 10]) },
+    ...(test.episode && { cutWrites }),
+  },
 });
 
 /**

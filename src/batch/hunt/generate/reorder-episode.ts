@@ -53,7 +53,8 @@ function catchUp(random: Random, backAt: number, space: FaultSpace): Schedule {
   return [
     { at: 0, for: backAt, fault: crash(random), target: pick(random, nodes) },
     ...upTo(3).flatMap((i) => {
-      const anchor = { at: backAt, on: { message: 'new', count: i + 1 }, target: triggerTarget };
+      const on = { message: 'new', count: i + 1 } as const;
+      const anchor = { at: backAt, on, target: triggerTarget };
       return overtaken(random, anchor, between(random, 3 * t, 5 * t), space);
     }),
   ];

@@ -62,11 +62,12 @@ export function startOptionsOf({ startSeed, sim = defaultSimOptions }: TestSpec)
   if (startSeed === undefined) return sim;
   const { clientRestartMs: _, continuesPast: __, goroutines, network, disk, ...rest } = sim;
   const { stalledBufferBytes: _room, ...links } = network;
+  const { cutWrites: _share, ...drive } = disk;
   return {
     ...rest,
     clients: defaultSimOptions.clients,
     network: { ...links, latencyMs: defaultSimOptions.network.latencyMs },
-    disk: { ...disk, fsyncMs: defaultSimOptions.disk.fsyncMs },
+    disk: { ...drive, fsyncMs: defaultSimOptions.disk.fsyncMs },
     goroutines: { ...defaultGoroutines, atEveryCall: goroutines?.atEveryCall === true },
   };
 }

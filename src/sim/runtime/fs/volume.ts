@@ -9,7 +9,7 @@ import { whyNoCorruption } from '#nemesis/world/corruption';
 import { describeLoss, discardKindOf } from '#nemesis/world/discarded';
 import type { DiskDamage, DiskTrouble, Unsynced } from '#nemesis/world/world';
 import { getOrCreate } from '#packages/core/maps';
-import { independentStream } from '#packages/core/random/random';
+import { fraction, independentStream } from '#packages/core/random/random';
 import type { CallOperation } from '#packages/faulty-folder/model/calls';
 import { CrashModel } from '#packages/faulty-folder/model/crash-model';
 import { type Call, type DiskError, fails } from '#packages/faulty-folder/model/errors';
@@ -255,12 +255,14 @@ export class Volume implements ProcessDisk {
     this.written.elsewhere = false;
   }
 
-  crash(unsynced: Unsynced): string | undefined {
+  /** `cutShare` is the simulator option `disk.cutWrites`. */
+  crash(unsynced: Unsynced, cutShare = 0): string | undefined {
     this.#hasFailedEarly = false;
     if (unsynced === 'kept') return undefined;
     this.powerLosses += 1;
     const random = independentStream(this.#key, `torn/${this.powerLosses}`);
-    const loss = this.#model.losePower(unsynced, random);
+    const isCut = unsynced === 'torn' && cutShare > 0 && fraction(random) < cutShare;
+    const loss = this.#model.losePower(isCut ? 'cut' : unsynced, random);
     this.bytesAtRisk = bytesIn(loss);
     const text = describeLoss(loss, unsynced);
     this.record?.(text, { kind: discardKindOf(text) });
