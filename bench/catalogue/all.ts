@@ -20,6 +20,7 @@ import { tinyraftExtensionBugs } from './bugs/tinyraft-extensions.ts';
 import { tinyraftFeatureBugs } from './bugs/tinyraft-features.ts';
 import { tinyraftProtocolBugs } from './bugs/tinyraft-protocols.ts';
 import { tinyraftRecoveryBugs } from './bugs/tinyraft-recovery.ts';
+import { tinyraftRestoreBugs } from './bugs/tinyraft-restores.ts';
 import { tinyraftRetryBugs } from './bugs/tinyraft-retries.ts';
 import { heldOutBugs } from './held-out/bugs.ts';
 import { heldOutServerBugs } from './held-out/servers.ts';
@@ -45,6 +46,7 @@ export const catalogue: readonly Bug[] = [
   ...tinyraftProtocolBugs,
   ...tinyraftRecoveryBugs,
   ...tinyraftRetryBugs,
+  ...tinyraftRestoreBugs,
   ...heldOutServerBugs,
 ];
 
