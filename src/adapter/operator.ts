@@ -203,8 +203,8 @@ export class UserOperator implements Operator {
       const system = this.#system;
       if (system.transfer === undefined) throw new Unavailable('its adapter has no `transfer`');
       // An overlapping transfer is aimed at a moment, which an election would outlast.
-      const electionMs = options?.overlap ? 0 : this.#timing.patienceMs;
-      const from = await this.#awaitLeader(this.#time.nowMs() + electionMs);
+      const deadlineMs = this.#time.nowMs() + (options?.overlap ? 0 : this.#timing.patienceMs);
+      const from = await this.#awaitLeader(() => (this.#hasGivenUp ? 0 : deadlineMs));
       const target = to ?? this.#running().find((node) => node !== from);
       if (from === undefined || target === undefined) {
         return {
@@ -265,7 +265,7 @@ export class UserOperator implements Operator {
       }
       if (this.#mayHaveStaleMembers) {
         // The next leader may still commit it.
-        await this.#awaitLeader(deadlineMs);
+        await this.#awaitLeader(() => deadlineMs);
         await this.#time.sleep(this.#timing.rejoinMs);
       }
       await this.#refreshMembers();
@@ -302,11 +302,10 @@ export class UserOperator implements Operator {
     return leaders.find((node) => this.#cluster.members.nodes.includes(node)) ?? leaders[0];
   }
 
-  async #awaitLeader(deadlineMs: number): Promise<Node | undefined> {
+  async #awaitLeader(deadlineMs: () => number): Promise<Node | undefined> {
     for (;;) {
       const leader = await this.#leader();
-      if (leader !== undefined || this.#time.nowMs() >= deadlineMs || this.#hasGivenUp)
-        return leader;
+      if (leader !== undefined || this.#time.nowMs() >= deadlineMs()) return leader;
       await this.#time.sleep(this.#timing.pauseMs);
     }
   }
