@@ -78,8 +78,8 @@ export function undoTorn(
 }
 
 /**
- * The outcome of `undoTorn` in which writeback is in order, and ends within a write. Undefined if no
- * write spans two sectors.
+ * The outcome of `undoTorn` in which writeback is in order, and ends within a write. Undefined if
+ * no write spans two sectors.
  */
 export function undoAfterCut(
   changes: readonly Change[],
