@@ -74,7 +74,7 @@ const removeSegments = 'self.remove_segments_after(length)?;';
 const shortenSegment = 'self.shorten_segment(length)?;';
 
 /** The log is a series of files, each with a header. The last is never full. */
-const segments: readonly Edit[] = [
+export const segments: readonly Edit[] = [
   ['BufWriter, Read, Write}', 'BufWriter, Read, Seek, SeekFrom, Write}'],
   [
     'pub struct Storage {',

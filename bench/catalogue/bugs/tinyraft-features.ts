@@ -104,7 +104,7 @@ const sendWindow: readonly Edit[] = [
 ];
 
 /** A leader does not send entries again that a follower has acknowledged. */
-const resumeAfterMatch: Edit = [
+export const resumeAfterMatch: Edit = [
   'progress.sent = retry_after;',
   'progress.sent = retry_after.max(progress.matched);',
 ];
