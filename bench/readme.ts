@@ -12,7 +12,7 @@ const commands = [
   ['transactions', '--only', '(rw-register|list-append).* strict-serializable'],
   ['porcupine', '--only', 'warm', '--rounds', '3'],
   ['catalogue', '--part', 'held-out', '--cpu', '45', '--seeds', '6100019'],
-  ['catalogue', '--part', 'held-out-servers', '--seeds', '28100003'],
+  ['catalogue', '--part', 'held-out-servers', '--cpu', '90', '--seeds', '33300007'],
 ] as const;
 
 for (const [name, ...args] of commands) {
