@@ -87,6 +87,7 @@ describe('a comparison', () => {
         const row = result.table.find((one) => one.fault === fault && one.metric === metric);
         const counts = systems.map((system) => row?.values[system]?.n);
         assert.deepEqual(counts, [1, 1], `${metric} of ${fault}`);
+        assert.match(row.role, /^leader/);
       }
     }
   });
