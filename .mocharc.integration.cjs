@@ -6,8 +6,8 @@ module.exports = {
   ...unit,
   require: [...unit.require, './test/support/once-per-suite.ts'],
   spec: [],
-  // Only ends a hang: beside the others, a test can take twenty times as long as alone.
-  timeout: 1_800_000,
+  // Only ends a hang. A CPU-bound test may get hardly any time until the real-time pool has ended.
+  timeout: 3_600_000,
   ignore: [],
   ...(!process.argv.some((one) => /^(-[fg]|--f?grep)\b/.test(one)) && {
     fgrep: '@nightly',
