@@ -49,12 +49,13 @@ export function summarize(history: History): Stats {
   }
   const total = (outcome: keyof Counts) =>
     byFunction.values().reduce((sum, counts) => sum + counts[outcome], 0);
-  const reason = whyInconclusive(byFunction, history);
+  const counted = Object.fromEntries(byFunction);
+  const reason = whyInconclusive(counted, history);
   return {
     valid: reason === undefined ? true : 'unknown',
     ...(reason === undefined ? undefined : { reason }),
     counts: { ok: total('ok'), fail: total('fail'), info: total('info') },
-    byFunction: Object.fromEntries(byFunction),
+    byFunction: counted,
     unfinished: all.filter((pair) => pair.completion === undefined).length,
   };
 }
@@ -64,19 +65,35 @@ function outcomeOf({ completion }: Pair): keyof Counts {
   return completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
 }
 
-/** Deletes are a small share of the writes, so a fault may hit all of fewer than this. */
-const fewestDeletes = 10;
+/** A fault or a busy host may hit all of fewer attempts than this. */
+const fewestAttempts = 10;
 
-function whyInconclusive(
-  byFunction: ReadonlyMap<string, Counts>,
+export interface BarrenFunction extends Counts {
+  readonly f: string;
+  /** Whether it had so few attempts that all may have failed by chance. */
+  readonly isRare: boolean;
+}
+
+/** The functions that must succeed for a conclusive run, and never did. */
+export function barrenFunctions(
+  byFunction: Stats['byFunction'],
   history: History,
-): string | undefined {
-  if (byFunction.size === 0) return 'too few successful operations: the history is empty';
-  const isOptional = (f: string, { fail, info }: Counts): boolean =>
-    byFunction.has('write') &&
-    (f === 'delete' ? fail + info < fewestDeletes : f === 'cas' && history.some(isUnsupportedCas));
-  const barren = [...byFunction].filter(([f, counts]) => counts.ok === 0 && !isOptional(f, counts));
-  if (barren.length === 0) return undefined;
-  const each = barren.map(([f, { fail, info }]) => `${f} (${fail} failed, ${info} indeterminate)`);
+): BarrenFunction[] {
+  // Deletes are a small share of the writes.
+  const isOptional = ({ f, isRare }: BarrenFunction): boolean =>
+    'write' in byFunction &&
+    (f === 'delete' ? isRare : f === 'cas' && history.some(isUnsupportedCas));
+  return Object.entries(byFunction)
+    .map(([f, counts]) => ({ ...counts, f, isRare: counts.fail + counts.info < fewestAttempts }))
+    .filter((one) => one.ok === 0 && !isOptional(one));
+}
+
+function whyInconclusive(byFunction: Stats['byFunction'], history: History): string | undefined {
+  if (Object.keys(byFunction).length === 0)
+    return 'too few successful operations: the history is empty';
+  const each = barrenFunctions(byFunction, history).map(
+    ({ f, fail, info }) => `${f} (${fail} failed, ${info} indeterminate)`,
+  );
+  if (each.length === 0) return undefined;
   return `too few successful operations: no success of ${each.join(', ')}`;
 }

@@ -12,6 +12,7 @@ import { onDemand } from '../load/spare-clients.ts';
 import { electionTimeoutOf } from '../spec/election-timeout.ts';
 import { rolesOf } from '../spec/roles.ts';
 import type { Nemesis } from './nemesis.ts';
+import { overtime } from './overtime.ts';
 import { nodeOf } from './run-clients.ts';
 import type { RunningTest } from './running-test.ts';
 
@@ -81,10 +82,11 @@ function pacedWorkload(run: RunningTest, nemesis: Nemesis): Generator {
     spec.operations === undefined
       ? generated(run, nemesis)
       : amendableScript(() => run.spec.operations ?? [], workload.rebinding?.());
+  const isInOvertime = overtime(run);
   const whole = amendableTimeLimit(
     () => run.spec.time * 1000,
     clients(operations),
-    nemesis.isOwing,
+    () => nemesis.isOwing() || isInOvertime(),
   );
   const isPadded = stage.outlastsScript === true && spec.operations !== undefined;
   const padding = lazily(() => pause(run.spec.time * 1e9));

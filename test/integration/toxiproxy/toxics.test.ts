@@ -183,11 +183,12 @@ async function slowClose(bench: Bench) {
 async function timesOut(bench: Bench) {
   const rig = await bench.rig();
   await rig.add('timeout', { timeout: 250 }, { stream: 'upstream' });
+  // The timer starts with the connection.
+  const fromMs = now();
   const { client, server } = await rig.open();
-  const took = await elapsed(() => {
-    client.send('lost');
-    return client.isOver();
-  });
+  client.send('lost');
+  await client.isOver();
+  const took = now() - fromMs;
   assert.ok(took >= 250 - 2 * slackMs, `${took} ms`);
   assert.equal(server.bytes, 0);
   await server.isOver();
