@@ -26,8 +26,11 @@ const all = [
 ];
 /** A third of the normal weight. With less, browsers and simulated programs would time out. */
 const niceness = 5;
-/** More jobs than cores, because tests also wait. */
-const extraJobs: Record<Pool, number> = { 'cpu-bound': 1, 'real-time': 2 };
+/**
+ * The jobs beyond one for each core. On a slow host, a real cluster needs a whole core to respond
+ * within its timeouts.
+ */
+const extraJobs: Record<Pool, number> = { 'cpu-bound': 1, 'real-time': 0 };
 
 function filesIn(path: string): string[] {
   const files = globSync(path.endsWith('.ts') ? path : `${path}/**/*.test.ts`)
