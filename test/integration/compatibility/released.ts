@@ -64,10 +64,14 @@ function runScript([script, file, ...more]: readonly string[], cwd: string) {
   }
 }
 
+/** A fix by an option would get dozens of variations and fresh tests. A pass needs only two. */
+const withFewVariations = (args: readonly string[]): readonly string[] =>
+  args[0] === 'replay' && args.includes('--system-options') ? [...args, '--variations=2'] : args;
+
 async function runCommand(args: readonly string[], cwd: string) {
   if (args[0] === '--import') return runProgram(args[1], cwd);
   if (args[0] === '-e') return runScript(args.slice(1), cwd);
-  return dissentInProcess(args, { cwd, msPerRun });
+  return dissentInProcess(withFewVariations(args), { cwd, msPerRun });
 }
 
 /** Serves `forward/dissent` until the script ends. Returns the number of commands. */

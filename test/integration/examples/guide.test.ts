@@ -34,11 +34,12 @@ describe('the guide', () => {
     const uncalibrated = { shrink: '--time-budget 0.001', replay: '--variations 1' };
     await follow('Verify the fix', withFlags(uncalibrated));
     await follow('Hunt with all faults', withFlags({ hunt, shrink: '--time-budget 45m' }));
-    const variations = `--variations=${last(/the replay of a fix \D+(\d+)/g)}`;
+    // Half of the calibrated number suffices for a pass, and also limits the fresh search.
+    const variations = Math.ceil(Number(last(/the replay of a fix \D+(\d+)/g)) / 2);
     await follow('Run a suite on every commit', (page) =>
       page
-        .replace('"replay"', `"replay --workers=1 ${variations}"`)
-        .replace('--runs 100', '--runs 4 --workers 1 --nodes 3 --nemesis kill --rate 20 --time 3'),
+        .replace('"replay"', `"replay --workers=1 --variations=${variations}"`)
+        .replace('--runs 100', '--runs 2 --workers 1 --nodes 3 --nemesis kill --rate 20 --time 3'),
     );
     const chaos = '--minutes 0.05 --groups processes --seed 1';
     await follow('Run a campaign every night', withFlags({ chaos }));

@@ -13,7 +13,12 @@ export async function openGuide(test: Mocha.Context) {
   const { folder, home } = unpacked(test, ['cargo', 'gdb']);
   const reader = new Reader(
     folder,
-    { CARGO_TARGET_DIR: undefined, CARGO_BUILD_BUILD_DIR: builds },
+    // Optimizing the node after each fix would cost more than all its tests.
+    {
+      CARGO_TARGET_DIR: undefined,
+      CARGO_BUILD_BUILD_DIR: builds,
+      CARGO_PROFILE_DEV_OPT_LEVEL: '0',
+    },
     { msPerRun: 500 },
   );
   test.test.parent.afterAll(() => reader.stop());

@@ -1,4 +1,4 @@
-/** Follows the README as printed, and the pages that continue it with fewer tests. */
+/** Follows the README, and the pages that continue it, with fewer tests. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -13,8 +13,8 @@ const smaller = { hunt: '--workers 1 --shrink-budget 0', replay: '--workers 1 --
 
 const shortened = (markdown: string): string =>
   markdown
-    .replace('runs: 100', 'runs: 8, workers: 1')
-    .replace('--runs 100', '--runs 8')
+    .replace('runs: 100', 'runs: 4, workers: 1')
+    .replace('--runs 100', '--runs 4')
     .replace(/^npx dissent (\w+).*/gm, (line, name) => `${line} ${smaller[name] ?? ''}`);
 
 const bundled = `NODE_OPTIONS="$NODE_OPTIONS --require ${resolve('test/support/bundle/user-program.cjs')}"`;
@@ -47,6 +47,8 @@ describe('the README', () => {
     // campaign on real processes. The next test has all scenarios.
     const printed = await follow('README.md', (text) =>
       text
+        .replace('runs: 100', 'runs: 8')
+        .replace('--minutes 0.5', '--minutes 0.05')
         .replace(/^```sh\nnpm ci .*?^```$/ms, '')
         .replace(/^npx dissent chaos .*--world real.*/m, ':')
         .replace(

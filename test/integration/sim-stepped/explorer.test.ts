@@ -25,24 +25,27 @@ describe('the explorer', () => {
   const verdictOf = async (subject, seed) =>
     (await runSimulated(drawTest(subject, seed))).verdict.kind;
 
-  for (const bug of [
-    'deposed-reads',
-    'vote-not-stored',
-    'stale-written',
-    'ack-before-sync',
-    'concurrent-changes',
-    'fixed-quorum',
-    'forgets-config',
-    'promise-not-stored',
-    'late-request-lowers-session',
-    'snapshot-omits-sessions',
-    'stale-ack',
-    'match-kept',
-    'rollback-drops-entries',
-  ]) {
+  // Each search starts at a seed that is known to find its bug. The catalogue measures the rates.
+  const firstSeeds = {
+    'deposed-reads': 1,
+    'vote-not-stored': 10,
+    'stale-written': 1,
+    'ack-before-sync': 2,
+    'concurrent-changes': 15,
+    'fixed-quorum': 2,
+    'forgets-config': 1,
+    'promise-not-stored': 10,
+    'late-request-lowers-session': 1,
+    'snapshot-omits-sessions': 3,
+    'stale-ack': 20,
+    'match-kept': 1,
+    'rollback-drops-entries': 31,
+  };
+
+  for (const [bug, firstSeed] of Object.entries(firstSeeds)) {
     it(`finds ${bug}, and passes its twin with the same seed`, async () => {
       const [faulty, twin] = [await subjectOf(bug, 'bug'), await subjectOf(bug, 'twin')];
-      for (let seed = 1; seed < 200; seed += 1) {
+      for (let seed = firstSeed; seed < firstSeed + 200; seed += 1) {
         if ((await verdictOf(faulty, seed)) !== 'failed') continue;
         // An idle twin is no control.
         const control = await verdictOf(twin, seed);

@@ -64,7 +64,7 @@ describe('the fix loop of a node with two bugs', () => {
   it('cannot tell if an edit breaks the node at once', async () => {
     const broken = ['tick(): void {', 'tick(): void { throw new Error("broken");'];
     project.edit('raft.ts', ...broken);
-    const text = await project.dissent(`replay ${repro}`, 1);
+    const text = await project.dissent(`replay ${repro} --variations 2`, 1);
     project.edit('raft.ts', ...broken.toReversed());
     assert.match(text, /^it is unknown whether the recorded failure is gone: only 0 of/m);
   });

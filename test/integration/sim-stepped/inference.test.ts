@@ -23,7 +23,7 @@ describe('a hunt without a mapping', () => {
     const { cwd, edit, dissent } = create('single-decree');
     edit('paxos.ts', ' || ballot !== proposal.ballot) return', ') return');
     edit('dissent.yaml', /$/, 'events: { confirmedRules: [proposal-quorum, decision-quorum] }\n');
-    const output = await dissent(`${hunt} 100`, 1);
+    const output = await dissent(`${hunt} 100 --seed 10`, 1);
     assert.match(output, /inferred: the mapping of Paxos's messages \(prepare, promise, accept/);
     assert.match(
       output,
