@@ -48,7 +48,7 @@ describe('the README', () => {
     const printed = await follow('README.md', (text) =>
       text
         .replace('runs: 100', 'runs: 8')
-        .replace('--minutes 0.5', '--minutes 0.05')
+        .replace('--minutes 0.5', '--minutes 0.1')
         .replace(/^```sh\nnpm ci .*?^```$/ms, '')
         .replace(/^npx dissent chaos .*--world real.*/m, ':')
         .replace(
