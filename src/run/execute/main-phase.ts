@@ -1,5 +1,6 @@
 /** The main phase of a test: its workload, which runs while the nemesis injects faults. */
 
+import { barrenFunctions, summarize } from '#checkers/stats';
 import { clients, type Generator, phases, timeLimit } from '#packages/core/generator/index';
 import { amendableScript } from '#packages/core/generator/script';
 import { amendableTimeLimit, variableStagger } from '#packages/core/generator/time';
@@ -12,7 +13,6 @@ import { onDemand } from '../load/spare-clients.ts';
 import { electionTimeoutOf } from '../spec/election-timeout.ts';
 import { rolesOf } from '../spec/roles.ts';
 import type { Nemesis } from './nemesis.ts';
-import { overtime } from './overtime.ts';
 import { nodeOf } from './run-clients.ts';
 import type { RunningTest } from './running-test.ts';
 
@@ -73,6 +73,35 @@ function generated(run: RunningTest, nemesis: Nemesis): Generator {
   return spec.preload
     ? withPreload(workload.generator, spec.preload, placementOf(run), paced)
     : paced(workload.generator);
+}
+
+/** Counting a longer history would delay the requests in flight. */
+const shortHistory = 2000;
+
+/**
+ * Returns a test of whether a short workload on real processes continues after its time. A busy
+ * host completes so few operations that one kind may never succeed, which would make the run
+ * inconclusive by chance.
+ */
+function overtime(run: RunningTest): () => boolean {
+  let deadlineNs: number | undefined;
+  return () => {
+    const { spec, stage, recorder } = run;
+    const history = recorder.operations;
+    if (spec.world !== 'real' || history.length > shortHistory) return false;
+    const { counts, byFunction } = summarize(history);
+    // The final phase waits for a system that has served nothing.
+    if (counts.ok === 0) return false;
+    const undersampled = barrenFunctions(byFunction, history).filter(({ isRare }) => isRare);
+    if (undersampled.length === 0) return false;
+    const nowNs = stage.timeline.nowNs();
+    if (deadlineNs === undefined)
+      run.log?.(
+        `extending the workload: no ${undersampled.map(({ f }) => f).join(' or ')} has succeeded yet`,
+      );
+    deadlineNs ??= nowNs + spec.recoveryTimeoutMs * 1e6;
+    return nowNs < deadlineNs;
+  };
 }
 
 /** The workload's generated or scripted operations, until its time is over. */
