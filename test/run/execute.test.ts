@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { summarize } from '#checkers/stats';
+import { scripted } from '#src/batch/hunt/repro/repro';
 import { stalls } from '#src/run/analyze/rule-findings';
 import { RunControl } from '#src/run/execute/control';
 import { execute } from '#src/run/execute/execute';
@@ -11,9 +12,10 @@ import { addWorkload, removeWorkload, workloads } from '#workloads/index';
 import { VirtualTimeline } from './virtual-timeline.ts';
 
 /** One second on one node. A request without an outcome from `respond` times out. */
-async function onFakeCluster(more, respond) {
+async function onFakeCluster(more, respond, operations?) {
   const request = { system: 'raft', nodes: 1, clients: 1, time: 1, recoveryTimeoutMs: 2000 };
-  const spec = buildSpec({ ...request, workloadOptions: { cas: false }, ...more }, 1);
+  const built = buildSpec({ ...request, workloadOptions: { cas: false }, ...more }, 1);
+  const spec = { ...built, operations };
   const timeline = new VirtualTimeline();
   const call = (sent, timeoutMs: number) =>
     new Promise((resolve) => {
@@ -83,6 +85,27 @@ describe('execute', () => {
       const { seconds, valid } = await workloadOf({ rate: 8, recoveryTimeoutMs: 9000 }, 1.5e9);
       assert.ok(seconds > 1.5 && seconds < 3, `${seconds} s`);
       assert.equal(valid, true);
+    });
+
+    it('keeps the operations of the extension in a repro', async () => {
+      const request = { rate: 8, recoveryTimeoutMs: 9000 };
+      const { spec, history } = await onFakeCluster(request, refusing(1.5e9));
+      const { time, operations } = scripted({ spec, outcome: { history } });
+      assert.ok(operations.some(({ f, at }) => f === 'write' && at > 1500));
+      assert.ok(operations.every(({ at }) => at < 1000 * time));
+    });
+
+    it('does not extend it if nothing has succeeded', async () => {
+      const { history } = await onFakeCluster({ rate: 5 }, () => ({ kind: 'fail', error: 'busy' }));
+      assert.ok(history.find(({ value }) => value === 'heal').time < 1.2e9);
+    });
+
+    it('does not extend a script', async () => {
+      const read = { at: 0, thread: 0, f: 'read', key: 0 };
+      const writes = [100, 2000].map((at) => ({ ...read, at, f: 'write', value: at }));
+      const { history } = await onFakeCluster({}, refusing(1.5e9), [read, ...writes]);
+      const sent = writes.map(({ at }) => history.some(({ value }) => value === at));
+      assert.deepEqual(sent, [true, false]);
     });
 
     it('does not extend it after many attempts', async () => {

@@ -88,7 +88,9 @@ function overtime(run: RunningTest): () => boolean {
   return () => {
     const { spec, stage, recorder } = run;
     const history = recorder.operations;
-    if (spec.world !== 'real' || history.length > shortHistory) return false;
+    // A script must send the same operations in every run.
+    const isFixed = spec.world !== 'real' || spec.operations !== undefined;
+    if (isFixed || history.length > shortHistory) return false;
     const { counts, byFunction } = summarize(history);
     // The final phase waits for a system that has served nothing.
     if (counts.ok === 0) return false;

@@ -14,6 +14,7 @@ import { scriptOf } from '#packages/core/generator/script';
 import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
 import { versionOption } from '../../../adapter/go/source.ts';
+import { phaseStartNs } from '../../../run/execute/phase-marks.ts';
 import { readDocument } from '../../../run/folder/document.ts';
 import { threadCount } from '../../../run/load/spare-clients.ts';
 import { notDeterministic } from '../../../run/programs/run-program.ts';
@@ -107,13 +108,24 @@ export const reproSchema = wholeReproSchema.superRefine((repro, context) => {
 });
 export type Repro = z.infer<typeof reproSchema>;
 
+/** The planned time, or longer if a workload on real processes has continued after it. */
+function workloadSeconds({ spec, outcome: { history } }: Run): number {
+  if (spec.world !== 'real') return spec.time;
+  const healNs = phaseStartNs(history, 'heal') ?? 0;
+  const last = history.findLast(
+    ({ type, process, time }) => type === 'invoke' && process !== 'nemesis' && time < healNs,
+  );
+  return Math.max(spec.time, last ? (Math.floor(last.time / 1e8) + 1) / 10 : 0);
+}
+
 /**
  * Returns the test of a run, with a script of the workload's operations in place of its generator.
  */
-export const scripted = ({ spec, outcome }: Run): ScriptedTest => ({
-  ...spec,
-  operations: scriptOf(outcome.history, threadCount(spec), spec.time * 1e9),
-});
+export function scripted(run: Run): ScriptedTest {
+  const { spec, outcome } = run;
+  const time = workloadSeconds(run);
+  return { ...spec, time, operations: scriptOf(outcome.history, threadCount(spec), time * 1e9) };
+}
 
 /**
  * Counts the operations of a test's workload. Final operations are not counted, because shrinking
